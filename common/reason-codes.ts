@@ -18,6 +18,8 @@ export type ReasonCode =
   | 'no_route'
   /** The probe's own host has no route to any of the server's addresses. */
   | 'no_own_route'
+  /** The probe may not contact the server's address. */
+  | 'target_not_allowed'
   | 'timed_out'
   /** The time ran out after the server had begun its greeting. */
   | 'greeting_unfinished'

@@ -145,7 +145,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   }
   const { runtime, database, trustedProxies = defaultProxies, allowHttpFrom = [] } = options
   const backing = createInstallation(options, options.setup)
-  const live = await startLive(options, liveReaders(backing, options.settings))
+  const live = await startLive(options, liveReaders(backing))
   const context: ApiContext = {
     ...options,
     live,

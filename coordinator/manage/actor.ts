@@ -29,8 +29,6 @@ export type Tx = ManageContext & {
   countsAtEnd?: true
   /** A first contact does not become the one that gets alerts about Mailscout. */
   keepsOperatorContact?: true
-  /** It needs no second connection for other customers' rows. Requests that wait for it may hold all. */
-  seesAllCustomers?: true
 }
 
 export type Actor = {

@@ -14,6 +14,7 @@ import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
 import { diagnosisQueue } from '../flow/incidents/review-diagnoses.ts'
 import { stepRetryQueue } from '../flow/ingest/step-retry-queue.ts'
 import { type LossContext, lossQueue } from '../flow/loss/review.ts'
+import { settingsQueue } from '../flow/monitors/follow-facts.ts'
 import { pauseQueue } from '../flow/monitors/pause.ts'
 import { routeCheckQueue } from '../flow/monitors/route-checks.ts'
 import { serverWindowQueue } from '../flow/monitors/server-windows.ts'
@@ -42,6 +43,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   signQueue(context),
   earlyTestQueue(),
   routeCheckQueue(),
+  settingsQueue(),
   pauseQueue(),
   serverWindowQueue(),
   customerActionQueue(),

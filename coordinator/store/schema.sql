@@ -146,6 +146,7 @@ create index audit_log_of_contacts on audit_log (object) where action ~~ 'contac
 create index audit_log_restores on audit_log (id) where action = 'backup.restore';
 create index audit_log_secrets_shown on audit_log (api_key_id)
   where action in ('api_key.create', 'schedule.change');
+create index audit_log_times_to_alert on audit_log (object, id) where detail ? 'time_to_alert';
 grant select, insert on audit_log to mailscout_app;
 
 create table backup_state (
@@ -800,7 +801,7 @@ create table imports (
   ignored_columns jsonb not null,
   actor jsonb not null,
   is_started boolean not null default false,
-  preset text not null default 'classic',
+  preset text,
   ignored_sheets jsonb not null default '[]'
 );
 grant select, insert, update, delete on imports to mailscout_app;
@@ -1079,6 +1080,15 @@ create table monitors (
     ->> 'domain', '')) || ' ') || coalesce(target ->> 'host', '')) || ' ') || coalesce(target #>>
     '{mailbox,host}', '')) || ' ') || coalesce(target #>> '{submission,host}', '')) || ' ') || id::text))
     stored,
+  wish jsonb not null default '{}',
+  counted_probes uuid[] not null default '{}',
+  locations int not null default 0,
+  joined jsonb not null default '{}',
+  trials jsonb not null default '{}',
+  wanted_period_s int,
+  slowed_by jsonb,
+  derive_at timestamptz,
+  reviewed_for text not null default '',
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),
@@ -1092,14 +1102,18 @@ create index monitors_by_mail_system on monitors (customer_id, mail_system_id)
 create index monitors_by_name on monitors (customer_id, name collate "C", id) where deleted_at is null;
 create index monitors_by_policy on monitors (escalation_policy_id, id) where deleted_at is null;
 create index monitors_by_quorum on monitors (quorum) where deleted_at is null;
+create index monitors_by_review on monitors (reviewed_for) where deleted_at is null;
 create index monitors_by_team_policy on monitors (team_policy_id) where team_policy_id is not null;
 create unique index monitors_external_id on monitors (customer_id, external_id)
   where external_id is not null and deleted_at is null;
 create index monitors_forwards on monitors (id) where kind = 'forward' and deleted_at is null;
 create index monitors_paused on monitors (customer_id) where pause is not null;
 create index monitors_short on monitors (short_among) where short_among is not null;
+create index monitors_slowed on monitors (id) where slowed_by is not null and deleted_at is null;
 create index monitors_to_assign on monitors (assign_at) where assign_at is not null;
+create index monitors_to_derive on monitors (derive_at) where derive_at is not null;
 create index monitors_to_resume on monitors (resume_at) where resume_at is not null;
+create index monitors_with_trials on monitors (id) where trials <> '{}' and deleted_at is null;
 create trigger counted after insert on monitors referencing new table as added for each statement
   execute function count_new_monitors();
 create trigger period_changed after update of period_s on monitors
@@ -1415,8 +1429,7 @@ create table probes (
   past_impairments jsonb not null default '[]',
   link_refusal jsonb,
   link_host text,
-  kept_address text,
-  kept_address_since timestamptz
+  host_since timestamptz
 );
 grant select, insert, update, delete on probes to mailscout_app;
 
@@ -1747,6 +1760,7 @@ create table service_levels (
   team_id uuid not null default '00000000-0000-7000-8000-000000000005',
   team_policy_id uuid,
   uptime_target_percent double precision,
+  preset text check (preset in ('quick', 'classic')),
   foreign key (team_id, team_policy_id) references escalation_policies(customer_id, id),
   check (quorum >= 1 and quorum <= vantages)
 );

@@ -527,7 +527,7 @@ export type Tables = {
     ignored_columns: unknown
     actor: unknown
     is_started: boolean
-    preset: string
+    preset: string | null
     ignored_sheets: unknown
   }
   incident_events: {
@@ -699,6 +699,15 @@ export type Tables = {
     locked_fields: string[]
     daily_budget: number | null
     search_text: string | null
+    wish: unknown
+    counted_probes: string[]
+    locations: number
+    joined: unknown
+    trials: unknown
+    wanted_period_s: number | null
+    slowed_by: unknown
+    derive_at: number | null
+    reviewed_for: string
   }
   onboarding_records: {
     customer_id: string
@@ -904,8 +913,7 @@ export type Tables = {
     past_impairments: unknown
     link_refusal: unknown
     link_host: string | null
-    kept_address: string | null
-    kept_address_since: number | null
+    host_since: number | null
   }
   queue_samples: {
     reporter_id: string
@@ -1131,6 +1139,7 @@ export type Tables = {
     team_id: string
     team_policy_id: string | null
     uptime_target_percent: number | null
+    preset: 'quick' | 'classic' | null
   }
   sessions: {
     token_hash: string

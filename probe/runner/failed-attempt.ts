@@ -77,7 +77,11 @@ function failureBeforeDialogue(error: unknown): Failure {
     const detail = { ...failure.detail, reason_code: 'no_own_route' } as const
     return { ...failure, detail, outcome: 'not_run', permanent: true }
   }
-  // A forbidden target, or an internal error. Neither says anything about the mail system.
+  if (isMailscoutError(error, 'TARGET_FORBIDDEN')) {
+    const detail = { ...failure.detail, reason_code: 'target_not_allowed' } as const
+    return { ...failure, detail, outcome: 'not_run', permanent: true }
+  }
+  // An internal error says nothing about the mail system.
   return { ...failure, outcome: 'not_run', permanent: true }
 }
 

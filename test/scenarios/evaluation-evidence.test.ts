@@ -53,6 +53,7 @@ const location = (
   connected_ms: null,
   passed_ms: ago(86_400),
   address_since_ms: null,
+  joined_ms: 0,
   contradicted: 0,
   monitors_held: 1,
   ...changes,

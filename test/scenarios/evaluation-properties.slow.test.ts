@@ -100,6 +100,7 @@ const locationOf = (
   connected_ms: null,
   passed_ms: drawn.passedAgoS === null ? null : nowMs - drawn.passedAgoS * s,
   address_since_ms: null,
+  joined_ms: drawn.passedAgoS === null ? null : 0,
   contradicted: drawn.contradicted,
   monitors_held: 1,
 })

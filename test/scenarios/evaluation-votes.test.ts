@@ -51,6 +51,8 @@ const longAgo = ended({
   started_ms: ago(1200 + 600 + 60 + 180 + 601),
   finished_ms: ago(1200 + 600 + 60 + 180 + 1),
 })
+const aMinuteAgo = ended({ started_ms: ago(700), finished_ms: ago(60) })
+const onTrial = known({ joined_ms: null })
 const unproven = ended({ steps: inbox.unknown })
 
 /** For each row's reason, the change that makes the row apply. */
@@ -64,16 +66,19 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   sender_blocked: ended({ outcome: 'blocked' }),
   never_passed_greylisting: (situation) =>
     known({ passed_ms: null })(ended({ outcome: 'deferred' })(situation)),
-  responder_not_updated: (situation) => ({ ...situation, maybe_ignored: true }),
+  responder_not_updated: (situation) => onTrial({ ...situation, has_responder: true }),
+  not_joined: (situation) => onTrial({ ...situation, is_last_resort: false }),
+  on_trial: (situation) => onTrial(aMinuteAgo({ ...situation, is_last_resort: true })),
   fails_widely: known({ contradicted: 3, monitors_held: 3 }),
   awaiting_proof: unproven,
-  probe_unproven: (situation) => unproven(ended({ started_ms: ago(700), finished_ms: ago(60) })(situation)),
+  probe_unproven: (situation) => unproven(aMinuteAgo(situation)),
   retest_awaited: (situation) => ({ ...situation, suspected: true }),
   failed: (situation) => situation,
 }
 /** Mutually exclusive: a test has only one of these. */
 const outcomes = ['returned', 'returned_slow', 'not_run', 'sender_blocked', 'never_passed_greylisting']
-const ages = ['stale', 'probe_unproven', 'awaiting_proof']
+const ages = ['stale', 'on_trial', 'awaiting_proof']
+const waits = ['stale', 'probe_unproven', 'awaiting_proof']
 
 function voteOn({ test: latest, location, suspected, ...circumstances }: Situation): string {
   const evidence: LocationEvidence = {
@@ -88,6 +93,7 @@ function voteOn({ test: latest, location, suspected, ...circumstances }: Situati
     connected_ms: null,
     passed_ms: ago(86_400),
     address_since_ms: null,
+    joined_ms: 0,
     contradicted: 0,
     monitors_held: 1,
     tests: latest === null ? [] : [latest],
@@ -123,7 +129,7 @@ describe('the vote table', () => {
   const pairs = rows.flatMap((first, index) => rows.slice(index + 1).map((second) => ({ first, second })))
   const exclude = (group: string[], { first, second }: (typeof pairs)[number]) =>
     group.includes(first.reason) && group.includes(second.reason)
-  test.each(pairs.filter((pair) => !exclude(outcomes, pair) && !exclude(ages, pair)))(
+  test.each(pairs.filter((pair) => ![outcomes, ages, waits].some((group) => exclude(group, pair))))(
     '$first.reason is listed above $second.reason and wins if both apply',
     ({ first, second }) => {
       expect(voteOn(situations[first.reason](situations[second.reason](proven)))).toBe(

@@ -1,9 +1,9 @@
 /**
- * Service checks as the dashboard makes them, against a restart or an outage at any moment of the interval.
+ * Service checks with nothing set, against a restart or an outage at any moment of the interval.
  */
+
 import { describe, expect, test } from 'vitest'
-import { completeTiming } from '../../coordinator/contract/monitors/monitor-timing.ts'
-import { restartTolerance } from '../../coordinator/core/monitors/restart-tolerance.ts'
+import { deriveSettings } from '../../coordinator/core/monitors/settings/derive.ts'
 import type { Fate } from '../support/evaluation/setting.ts'
 import { Story } from '../support/evaluation/story.ts'
 
@@ -11,7 +11,7 @@ const level = { vantages: 5, quorum: 2, mode: 'hedged', period_min_s: 5 } as con
 const startsS = Array.from({ length: 20 }, (_, index) => 120 + 3 * index).concat(121, 179)
 
 describe.each([[['eu']], [['eu', 'us', 'ap']]])('from %j', (regions) => {
-  const rules = completeTiming({ kind: 'imap', vantages: regions.length, ...restartTolerance('imap') }, level)
+  const rules = deriveSettings({}, { kind: 'imap', daily_budget: null, level, locations: regions.length })
   const incidents = (fate: Fate, fromS: number, forS: number) =>
     new Story({ regions, rules, mail: (_, at) => (at >= fromS && at < fromS + forS ? fate : 'ok') }).until(
       fromS + 300,

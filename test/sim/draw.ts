@@ -22,11 +22,12 @@ const timings: Omit<MonitorRules, 'vantages' | 'quorum' | 'mode'>[] = [
   { period_s: 3600, timeout_s: 900, slow_s: 300, retest_wait_s: 60, hard_confirm_s: 180, open_period_s: 600 },
 ]
 
-const quickPeriodS = (locations: number): number => (locations < 3 ? 300 : 1200)
+const quickPeriodS = (locations: number): number => Math.min(1200, 300 * locations)
 
 /** The preset Quick, after it has learned how long this server's replies take. */
 function quickTiming(locations: number, slowness: WorldSetting['slowness'], random: Random) {
-  const replies = Array.from({ length: repliesRead.scheduled }, () => ({
+  const replies = Array.from({ length: repliesRead.scheduled }, (_, index) => ({
+    started_ms: -index * 300_000,
     rtt_ms: random.lognormal(3500, 0.6) + usualWaitMs(slowness ? { slowness } : {}, random),
     ...(slowness?.pollMs ? { mailbox_wait_ms: 0 } : {}),
   }))

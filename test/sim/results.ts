@@ -283,6 +283,8 @@ export class Results {
       slot_started_ms: seat === undefined ? null : slotStartedMs(seat.assignment, nowMs, lacksMs),
       passed_ms: Number.isFinite(passedMs) ? passedMs : null,
       address_since_ms: null,
+      // Every probe has passed its trial before the first problem. The shared worlds run the trials.
+      joined_ms: 0,
       contradicted: 0,
       monitors_held: 1,
     }

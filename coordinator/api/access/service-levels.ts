@@ -7,19 +7,21 @@ import {
   ShownServiceLevel,
 } from '../../contract/access/service-levels.ts'
 import { ById, ListQuery } from '../../contract/schemas.ts'
+import { countLocations, newMonitor } from '../../core/monitors/settings/locations.ts'
+import { presetFigures } from '../../core/monitors/time-to-alert/preset-figures.ts'
 import {
   changeServiceLevel,
   createServiceLevel,
   removeServiceLevel,
 } from '../../manage/access/service-levels.ts'
 import { found } from '../../manage/errors.ts'
-import { presetFigures } from '../../manage/monitors/presets.ts'
 import {
   findLevelOfCustomer,
   findServiceLevel,
   listServiceLevels,
   type ServiceLevelRow,
 } from '../../store/access/service-levels.ts'
+import { readKnownProbes } from '../../store/monitors/derivation.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -69,12 +71,20 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
         await read(context, null, (sql) => findServiceLevel(sql, params.id)),
         'service level',
       )
-      return { quick: presetFigures(level, 'quick'), classic: presetFigures(level, 'classic') }
+      const test = { kind: 'roundtrip', target: { address: '' } } as const
+      const { locations } = countLocations(
+        { ...test, ...newMonitor },
+        await read(context, null, readKnownProbes),
+      )
+      return {
+        quick: presetFigures(level, 'quick', locations),
+        classic: presetFigures(level, 'classic', locations),
+      }
     },
   )
   routes.create({ summary: 'Create a service level', body: NewServiceLevel }, createServiceLevel)
   const description =
-    'The change applies to monitors and contacts that are created or changed afterwards. A customer who is ' +
+    'Monitors follow in the background, and contacts when they are next changed. A customer who is ' +
     'over a lowered quota keeps their monitors, but cannot add any.'
   routes.change(
     { summary: 'Change a service level', description, body: ServiceLevelChange },

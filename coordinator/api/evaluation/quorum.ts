@@ -36,10 +36,7 @@ export function registerQuorum(app: ApiServer, context: ApiContext): void {
   const callers = new KeyedLimiter({ runningPerKeyMax: 1, waitingPerKeyMax: 300 })
   app.get('/monitors/:id/quorum', { config: { needs: 'read' }, schema }, async ({ identity, params }) => {
     const whose = identity.customer_id
-    const monitor = found(
-      await read(context, whose, (sql) => findMonitor(sql, whose, params.id, context.settings.returnDomains)),
-      'monitor',
-    )
+    const monitor = found(await read(context, whose, (sql) => findMonitor(sql, whose, params.id)), 'monitor')
     const confirmation = isInDoubt(monitor)
       ? await callers.run(whose ?? '', () => readConfirmation(context, monitor), refuse)
       : null

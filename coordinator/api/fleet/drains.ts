@@ -32,6 +32,7 @@ export function registerDrains(app: ApiServer, context: RouteContext): void {
       untested: effect.untested,
       staying: effect.staying,
       failing_elsewhere: effect.failing_elsewhere,
+      lowering_quorum: effect.lowering_quorum,
       losing_quorum: { count: effect.losing_quorum, ...page },
     }
   }

@@ -1,4 +1,3 @@
-import { isOfKind } from '../../../common/wire/assignment.ts'
 import {
   Rollout,
   RolloutDone,
@@ -6,12 +5,13 @@ import {
   RolloutRequest,
   rolloutMonitorsMax,
 } from '../../contract/fleet/rollout.ts'
-import { nextStep } from '../../core/fleet/rollout.ts'
+import { type TrialState, trialText } from '../../core/fleet/trial-states.ts'
 import { domainsToPin } from '../../core/operations/readiness/return-domains.ts'
-import { raiseQuorum, testFromNewLocations } from '../../manage/fleet/rollout.ts'
+import { testFromNewLocations } from '../../manage/fleet/rollout.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { returnDomains } from '../../store/fleet/probes.ts'
 import { type RolloutRow, readRollout } from '../../store/fleet/rollout.ts'
+import { findBareMonitors } from '../../store/monitors/monitor-rows.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
@@ -33,9 +33,8 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       schema: {
         tags,
         operationId: 'getLocationRollout',
-        summary: 'List what monitors need in order to use new locations',
-        description:
-          'The responders to update, the tests to run, and the monitors that can have a quorum of two.',
+        summary: 'List the monitors that a location has yet to join',
+        description: 'A location joins a monitor by passing it, and Mailscout runs these trials by itself.',
         querystring: RolloutQuery,
         response: { 200: Rollout },
       },
@@ -47,7 +46,7 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       const { data, next_cursor } = pageOf(await readRollout(system, scope, named), limit, showStep)
       return {
         return_domains: domainsToPin(named, await returnDomains(system)),
-        data: data.filter(({ waiting_for, vantages }) => waiting_for.length > 0 || vantages !== null),
+        data,
         next_cursor,
       }
     },
@@ -60,8 +59,8 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       schema: {
         ...step,
         operationId: 'testNewLocations',
-        summary: 'Test monitors from the locations that they wait for',
-        description: 'A location that is not assigned to a monitor cannot cause an alert with this test.',
+        summary: 'Repeat the trials of these monitors now',
+        description: 'A trial that fails alerts nobody.',
       },
     },
     (request, reply) =>
@@ -81,31 +80,32 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
       schema: {
         ...step,
         operationId: 'raiseQuorum',
-        summary: 'Give monitors a quorum of two',
-        description: 'Each gets up to three locations, and keeps its status and history.',
+        summary: 'List the monitors that have a quorum of two or more',
+        description: 'The quorum rises by itself, so this changes nothing.',
+        deprecated: true,
       },
     },
-    (request, reply) =>
-      change(context, { request, reply }, async (tx) => ({
-        monitor_ids: await raiseQuorum(tx, request.identity, await read(tx.sql, request.body.monitor_ids)),
-      })),
+    async ({ body }) => {
+      const monitors = await findBareMonitors(context.database.system, null, body.monitor_ids)
+      return { monitor_ids: monitors.flatMap(({ id, quorum }) => (quorum > 1 ? id : [])) }
+    },
   )
 }
 
-function showStep(monitor: RolloutRow) {
-  const { id, customer_id, name, kind } = monitor
-  const step = nextStep(monitor)
-  return {
-    id,
-    customer_id,
-    name,
-    kind,
-    ...step,
-    address: isOfKind(monitor, 'roundtrip') ? monitor.target.address : null,
-    waiting_for: step.waiting_for.map(({ probe_id, name, last_outcome }) => ({
-      probe_id,
-      probe_name: name,
-      last_outcome,
-    })),
-  }
+const outcomes: Partial<Record<TrialState, string | null>> = {
+  running: null,
+  no_room: null,
+  no_reply: 'timeout',
+  not_allowed: 'not_run',
 }
+
+const showStep = ({ trials, ...monitor }: RolloutRow) => ({
+  ...monitor,
+  vantages: null,
+  waiting_for: trials.map(({ probe_id, probe_name, state }) => ({
+    probe_id,
+    probe_name,
+    last_outcome: state in outcomes ? (outcomes[state] ?? null) : state,
+    text: trialText(state),
+  })),
+})

@@ -1,7 +1,6 @@
 /** Loads the resources for the event stream, in the same format as their own routes. */
 
 import { mapInTurns } from '../../../common/in-turns.ts'
-import type { LiveSettings } from '../../channels/live-settings.ts'
 import type { ReadInstallation } from '../../flow/monitors/installation.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
@@ -20,19 +19,14 @@ const idsOf = (events: LiveEvent[]): string[] => events.map((event) => event.id)
 const readWarnings: LiveReader = async (sql, whose, events) =>
   (await findWarnings(sql, whose, idsOf(events))).map(showWarning)
 
-export const liveReaders = (
-  installation: ReadInstallation,
-  settings: Pick<LiveSettings, 'returnDomains'>,
-): Record<LiveKind, LiveReader> => ({
+export const liveReaders = (installation: ReadInstallation): Record<LiveKind, LiveReader> => ({
   result: async (sql, whose, events) => {
     const keys = events.flatMap(({ customer_id, id }) => (customer_id === null ? [] : [{ customer_id, id }]))
     return (await findResults(sql, whose, keys)).map((row) => showResult(row, null))
   },
   monitor: async (sql, whose, events) => {
     const behind = await installation()
-    return await mapInTurns(await findMonitors(sql, whose, idsOf(events), settings.returnDomains), (row) =>
-      showMonitor(row, behind),
-    )
+    return await mapInTurns(await findMonitors(sql, whose, idsOf(events)), (row) => showMonitor(row, behind))
   },
   incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
   page: async (sql, whose, events) =>

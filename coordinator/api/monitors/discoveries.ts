@@ -9,7 +9,6 @@ import type { FleetProbe } from '../../core/monitors/discovery/fleet.ts'
 import { propose } from '../../core/monitors/discovery/propose.ts'
 import { softwareOf } from '../../core/monitors/discovery/software.ts'
 import { recommendedTest, stackOf } from '../../core/monitors/discovery/stacks.ts'
-import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { remedyFor } from '../../core/text/remedies.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
@@ -135,7 +134,6 @@ function showDiscovery(
       monitor: {
         ...owner,
         ...proposal.monitor,
-        ...restartTolerance(proposal.monitor.kind),
       } as Discovery['proposals'][number]['monitor'],
     })),
     advice,

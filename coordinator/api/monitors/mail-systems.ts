@@ -67,19 +67,12 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
         .map(({ id }) => members.get(id)?.map((one) => one.id) ?? [])
       paging.limit = fitting(idsPerSystem)
       // The remaining mail systems get no monitors, because they only signal that there is a next page.
-      const monitors = bySystem(
-        await findMonitors(
-          sql,
-          whose,
-          idsPerSystem.slice(0, paging.limit).flat(),
-          context.settings.returnDomains,
-        ),
-      )
+      const monitors = bySystem(await findMonitors(sql, whose, idsPerSystem.slice(0, paging.limit).flat()))
       return systems.map((system) => ({ ...system, monitors: monitors.get(system.id) ?? [] }))
     },
   )
   routes.show({ summary: 'Show a mail system with its monitors' }, (sql, whose, id) =>
-    readMailSystem(sql, whose, id, context.settings.returnDomains),
+    readMailSystem(sql, whose, id),
   )
   const created =
     'Either all monitors are created, or none. A setting given next to `monitors` applies to every monitor ' +

@@ -108,9 +108,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       const installation = await context.backing()
       const page = await read(context, whose, (sql) => readPage(sql, whose, { ...request.query, limit }))
       const [rows, summaries] = await Promise.all([
-        readByKeyAs(context.database, whose, (sql) =>
-          withLatestTests(sql, page.data, context.settings.returnDomains),
-        ),
+        readByKeyAs(context.database, whose, (sql) => withLatestTests(sql, page.data)),
         loadSummaries(context, whose, hasSummary ? page.data : []),
       ])
       const show = (row: MonitorRow) => {

@@ -1,22 +1,30 @@
 /** Previews the effect of a monitor's settings without saving them. */
 
 import { Type } from 'typebox'
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { readMailbox } from '../../../common/typed.ts'
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import { DailyBudget, monitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
-import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import { readPastedHost } from '../../contract/monitors/pasted-host.ts'
 import { ChangePreview, ChangeToPreview, Preview } from '../../contract/monitors/previews.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
 import { takesBudget } from '../../core/monitors/quotas/budget.ts'
+import { mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
 import { sendingFigures } from '../../core/monitors/quotas/sending-quota.ts'
+import { slowedWarning } from '../../core/monitors/quotas/sharing-warnings.ts'
+import { volumeOf } from '../../core/monitors/quotas/volume.ts'
 import { legacyTlsWarning, sendingWarnings } from '../../core/monitors/setting-warnings.ts'
+import { modesGranted } from '../../core/monitors/settings/derive.ts'
+import { wishOf } from '../../core/monitors/settings/wish.ts'
+import { deriveAll } from '../../flow/monitors/derive.ts'
 import { expectedTimesToAlert } from '../../flow/monitors/expected-time-to-alert.ts'
-import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
+import { lookUpRoutes } from '../../flow/monitors/look-up-routes.ts'
 import { levelOf } from '../../manage/access/known-customer.ts'
 import { customerOf } from '../../manage/actor.ts'
+import { found } from '../../manage/errors.ts'
 import { previewChange } from '../../manage/monitors/change-preview.ts'
-import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/monitor-rules.ts'
-import { presetSettings } from '../../manage/monitors/presets.ts'
+import { beyondLevel, forKind, timingErrors } from '../../manage/monitors/monitor-rules.ts'
+import { findOnlyPolicyId } from '../../store/alerting/escalation-policies.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { listSendingUses } from '../../store/monitors/volumes.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
@@ -79,65 +87,71 @@ function addSettingsPreview(app: ApiServer, context: ApiContext): void {
     tags: ['monitors'],
     operationId: 'previewMonitor',
     summary: 'Preview time to alert, messages per day and warnings',
-    description: 'Nothing is saved. Omitted settings use their defaults.',
+    description: 'Nothing is saved. Omitted settings are derived, also for a `monitor_id`.',
     querystring: PreviewQuery,
     response: { 200: Preview },
   }
   app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async ({ identity, query }) => {
     const customer_id = customerOf(identity, query.customer_id)
+    const { kind = 'roundtrip', daily_budget = null, together = 0, monitor_id } = query
     const target = {
       address: query.address,
       host: query.host || undefined,
       mailbox: { host: query.mailbox_host },
       submission: query.submission_host ? { host: query.submission_host } : undefined,
     }
-    const { level, monitor, boundS } = await read(context, customer_id, async (sql) => {
-      const { preset, together = 0, monitor_id } = query
+    const wish = forKind(kind, wishOf(query))
+    const looked_up = await lookUpRoutes(context, sendsMail(kind) ? target : {})
+    return await read(context, customer_id, async (sql) => {
       const level = await levelOf(sql, customer_id)
       const stored =
         monitor_id === undefined ? undefined : await findBareMonitor(sql, customer_id, monitor_id)
-      const id = stored?.id ?? null
-      // A preset starts from the monitor's stored timing settings.
-      const kept = preset &&
-        stored && { timeout_s: stored.timeout_s, slow_s: stored.slow_s, open_period_s: stored.open_period_s }
-      const settings = { kind: 'roundtrip' as const, ...kept, ...query, target }
-      const later = { all: together, of_customer: together }
-      const [filled] = preset
-        ? await presetSettings({ ...context, sql }, preset, [{ id, customer_id, level, settings }], later)
-        : []
-      const asked = completeTiming({ ...settings, ...filled, ...query }, level)
-      const monitor = stored ? timingAfterEdit(stored, asked, level) : asked
+      const draft = {
+        customer_id,
+        kind,
+        daily_budget,
+        wish,
+        level,
+        looked_up,
+        target: target as MonitorTarget,
+      }
+      // The others have their own mailboxes, and share only the operator's accounts with it.
+      const companions = Array.from({ length: together }, (_, index) => ({
+        ...draft,
+        id: `companion ${index}`,
+        stored: 'none' as const,
+        looked_up: { mx: [], routes: 0 },
+        target: { ...draft.target, address: '' },
+      }))
+      const own = { ...draft, ...(stored ? { id: stored.id } : { id: 'new', stored: 'none' as const }) }
+      const { derived } = await deriveAll({ sql, settings: context.settings }, [own, ...companions])
+      const { settings, warnings } = found(derived[0], 'monitor')
+      const monitor = { ...settings, kind, daily_budget, target }
+      const { escalation_policy_id = stored ? null : await findOnlyPolicyId(sql, customer_id) } = query
       const effective_team_policy_id = stored?.effective_team_policy_id ?? level.team_policy_id
       const [time] = await expectedTimesToAlert(sql, [
-        { ...monitor, id, customer_id, effective_team_policy_id },
+        { ...monitor, id: stored?.id ?? null, customer_id, escalation_policy_id, effective_team_policy_id },
       ])
-      return { level, monitor, boundS: time?.detection_bound_s ?? null }
+      const errors = [...timingErrors(draft, level, stored?.wish), ...beyondLevel(wish, level, stored?.wish)]
+      const others = takesBudget(kind) ? await listSendingUses(sql, customer_id, monitor_id ?? null) : null
+      return {
+        settings,
+        sending: others && { ...sendingFigures(monitor, others), vantages: monitor.vantages },
+        detection_bound_s: errors.length > 0 ? null : (time?.detection_bound_s ?? null),
+        errors,
+        messages_per_day: volumeOf(mailboxUseOf(monitor, looked_up)),
+        warnings: [
+          ...slowedWarning(settings),
+          ...warnings(),
+          ...(others ? sendingWarnings(monitor, others) : []),
+          ...(query.legacy_tls ? [legacyTlsWarning] : []),
+        ],
+        service_level: level.name,
+        level_preset: level.preset,
+        period_min_s: level.period_min_s,
+        vantages_max: level.vantages,
+        modes: modesGranted(level),
+      }
     })
-    const errors = [...timingErrors(monitor), ...beyondLevel(monitor, level)]
-    const { messages_per_day, warnings } = await previewWarnings(
-      context,
-      { ...monitor, customer_id, id: query.monitor_id ?? null, target },
-      { seesProbes: identity.customer_id === null },
-    )
-    const use = { ...monitor, target }
-    const others = takesBudget(monitor.kind)
-      ? await read(context, customer_id, (sql) => listSendingUses(sql, customer_id, query.monitor_id ?? null))
-      : null
-    return {
-      settings: monitor,
-      sending: others && { ...sendingFigures(use, others), vantages: monitor.vantages },
-      detection_bound_s: errors.length > 0 ? null : boundS,
-      errors,
-      messages_per_day,
-      warnings: [
-        ...warnings,
-        ...(others ? sendingWarnings(use, others) : []),
-        ...(query.legacy_tls ? [legacyTlsWarning] : []),
-      ],
-      service_level: level.name,
-      period_min_s: level.period_min_s,
-      vantages_max: level.vantages,
-      modes: modesGranted(level),
-    }
   })
 }

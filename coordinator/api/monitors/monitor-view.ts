@@ -9,14 +9,17 @@ import { takesBudget } from '../../core/monitors/quotas/budget.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/monitors/quotas/relay-cap.ts'
 import { sendingServiceAt } from '../../core/monitors/quotas/sending-services.ts'
+import { slowedWarning } from '../../core/monitors/quotas/sharing-warnings.ts'
 import { volumeOf } from '../../core/monitors/quotas/volume.ts'
 import {
   allowsLegacyTls,
   legacyTlsWarning,
-  missingForwards,
   quotaWarnings,
   sendingWarnings,
+  trialWarnings,
 } from '../../core/monitors/setting-warnings.ts'
+import { presetOf } from '../../core/monitors/settings/derive.ts'
+import { setFields } from '../../core/monitors/settings/wish.ts'
 import { evaluationDelayS } from '../../core/monitors/time-to-alert/detection-bound.ts'
 import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { isMailArriving } from '../../core/warnings/evidence.ts'
@@ -48,6 +51,12 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     effective_team_policy_id,
     forward_tag,
     running_tests,
+    wish,
+    level,
+    trials,
+    sharing = [],
+    wanted_period_s,
+    slowed_by,
     evidence: ___,
     failed_attempts: _,
     suspected_ms: __,
@@ -63,10 +72,20 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
   const relays = relay_loads.filter(
     ({ probe }) => isRelayed && (latest.length === 0 || latest.some(({ probe_id }) => probe_id === probe.id)),
   )
+  // A derived interval follows the limits, at the latest in a moment.
+  const exceeded =
+    wanted_period_s === null
+      ? [
+          ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
+          ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s)]),
+        ]
+      : []
   return {
     ...row,
     // The stored target has the id of its password, so a new password changes the ETag too.
-    etag: etagOf([settingsOf(row), row.external_id, row.labels, row.team_policy_id]),
+    etag: etagOf([settingsOf(row), wish, row.external_id, row.labels, row.team_policy_id]),
+    preset: presetOf(row.kind, wish, level),
+    set_fields: setFields(wish),
     effective_team_policy_id,
     alerts_team: effective_team_policy_id !== null,
     target: showTarget(row.target),
@@ -96,11 +115,12 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),
     messages_per_day: volumeOf(use),
     warnings: [
-      ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
-      ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s, { isCounted: true })]),
+      ...slowedWarning({ period_s: row.period_s, wanted_period_s, slowed_by }),
+      ...sharing,
+      ...exceeded.filter(({ code }) => !sharing.some((one) => one.code === code)),
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
       ...(lacksBudget ? sendingWarnings(row, []) : []),
-      ...missingForwards(locations),
+      ...(pause === null ? trialWarnings(trials, row.accept_echo) : []),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),
     certificates: showCertificates({ target: row.target, latest, routes }),

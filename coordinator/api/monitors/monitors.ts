@@ -1,3 +1,5 @@
+import type { Static } from 'typebox'
+import { isoTime } from '../../../common/durations.ts'
 import {
   Jobs,
   Monitor,
@@ -5,8 +7,10 @@ import {
   NewMonitor,
   PresetChange,
   PresetResult,
+  TimeChange,
 } from '../../contract/monitors/monitors.ts'
-import { query } from '../../contract/schemas.ts'
+import { ListQuery, listOf, query } from '../../contract/schemas.ts'
+import { found } from '../../manage/errors.ts'
 import {
   applyPreset,
   changeMonitor,
@@ -16,9 +20,11 @@ import {
   requireUnpaused,
   testMonitor,
 } from '../../manage/monitors/monitors.ts'
-import { findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import { listTimeChanges } from '../../store/access/audit-log.ts'
+import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { change } from '../change.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { pageOf, pagingOf } from '../cursor.ts'
 import { RateLimited } from '../problem.ts'
 import { resourceRoutes } from '../resource.ts'
 import { registerMonitorLists } from './monitor-lists.ts'
@@ -39,28 +45,46 @@ export const monitorRoutes = (app: ApiServer, context: ApiContext) =>
 export function registerMonitors(app: ApiServer, context: ApiContext): void {
   const routes = monitorRoutes(app, context)
   registerMonitorLists(app, context)
-  routes.show({ summary: 'Show a monitor' }, (sql, whose, id) =>
-    findMonitor(sql, whose, id, context.settings.returnDomains),
-  )
+  routes.show({ summary: 'Show a monitor' }, (sql, whose, id) => findMonitor(sql, whose, id))
   const created =
-    'Only `name`, `kind` and `target` are required; the other settings default to those of the service ' +
-    'level. The monitor is `pending` until its first test passes.'
+    'Only `name`, `kind` and `target` are required; Mailscout derives the other settings, and keeps ' +
+    'them right. The monitor is `pending` until its first test passes.'
   routes.create({ summary: 'Create a monitor', description: created, body: NewMonitor }, createMonitor)
   const changed =
     '`target` replaces the whole target. With another address, host, port, account or folder the monitor ' +
     'is `pending` again; another spelling of the same one changes nothing. A new escalation policy ' +
-    'applies to an open incident at once.'
+    'applies to an open incident at once. `preset` releases `period_s` and `follow_up`, unless they ' +
+    'are given.'
   routes.change({ summary: 'Change a monitor', description: changed, body: MonitorChange }, changeMonitor)
   const preset = {
     tags: ['monitors'],
     operationId: 'applyMonitorPreset',
     summary: 'Give several monitors a preset',
-    description: 'Monitors that share a sending limit get the same interval. All are changed, or none.',
+    description: 'It releases their `period_s` and `follow_up`. All are changed, or none.',
     body: PresetChange,
     response: { 200: PresetResult },
   }
   app.post('/monitors/preset', { config: { needs: 'write' }, schema: preset }, (request, reply) =>
     change(context, { request, reply }, (tx) => applyPreset(tx, request.identity, request.body)),
+  )
+  const changes = {
+    operationId: 'listTimeToAlertChanges',
+    summary: "List the changes of a monitor's time to alert",
+    querystring: ListQuery,
+    response: { 200: listOf(TimeChange) },
+  }
+  routes.route<unknown, Static<typeof ListQuery>>(
+    'GET',
+    '/:id/time-changes',
+    changes,
+    async ({ identity, params, query }) => {
+      const paging = pagingOf(query)
+      const rows = await read(context, identity.customer_id, async (sql) => {
+        const { id } = found(await findBareMonitor(sql, identity.customer_id, params.id), 'monitor')
+        return await listTimeChanges(sql, id, paging)
+      })
+      return pageOf(rows, paging.limit, (row) => ({ ...row, at: isoTime(row.at) }))
+    },
   )
   const removed = 'Its tests stop and its open incident is closed. Results and incidents are kept.'
   routes.remove({ summary: 'Delete a monitor', description: removed }, removeMonitor)

@@ -59,9 +59,8 @@ export const CustomerChange = partial({
   ...settings,
   adjust_monitors: field(
     Type.Boolean(),
-    "Also adjust the monitors' locations, quorum, intervals and mode to the service level. Settings at the " +
-      "old level's default get the new default; others change only if they exceed the new limits. " +
-      'No monitor is deleted. For customers with up to 500 monitors',
+    'Monitors follow the service level. With false, the change is refused if a value that was set exceeds ' +
+      'its limits. Default: true',
     true,
   ),
 })

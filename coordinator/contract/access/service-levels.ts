@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { paidChannels } from '../../core/notifications/channels.ts'
+import { Preset } from '../monitors/monitor-settings.ts'
 import { nameSchemas } from '../names.ts'
 import {
   Etag,
@@ -34,18 +35,22 @@ const settings = {
     maximum: 50,
     examples: [3],
     description:
-      'The maximum number of locations per monitor. It is also the default, unless the quorum is 1',
+      'The maximum number of locations per monitor. A monitor uses that many if there are enough probes, ' +
+      'unless the quorum is 1',
   }),
   quorum: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [2],
     description:
-      'The default number of locations that must see a failure before a monitor is down. With 1, ' +
-      'monitors start with one location',
+      'How many locations must see a failure before a monitor is down, if it has that many. With 1, ' +
+      'monitors use one location',
   }),
   period_min_s: field(Seconds(1, 86_400, 300), 'The shortest interval a monitor may use, in seconds'),
   mode: field(Mode, 'The fastest mode that a monitor may use. Slower modes are also allowed'),
+  preset: Type.Union([Preset, Type.Null()], {
+    description: 'The speed of monitors that have none of their own; null or left out for `classic`',
+  }),
   channels: Type.Array(oneOf(...paidChannels), {
     maxItems: 5,
     uniqueItems: true,
@@ -71,6 +76,7 @@ const settings = {
 }
 export const NewServiceLevel = query({
   ...settings,
+  preset: Type.Optional(settings.preset),
   monitors_max: Type.Optional(settings.monitors_max),
   uptime_target_percent: Type.Optional(settings.uptime_target_percent),
   team_policy_id: Type.Optional(settings.team_policy_id),

@@ -37,12 +37,19 @@ export const Drain = Type.Object({
     'How many of `staying` stay because their tests from other probes fail. They are tried again',
     1,
   ),
+  lowering_quorum: field(
+    Int,
+    'How many monitors have yet to get a lower quorum, because too few of their locations are left. ' +
+      'It rises again when the drain ends. Retiring the probe has the same effect',
+    0,
+  ),
   losing_quorum: Type.Object(
     { count: field(Int, 'How many there are on all pages', 1), ...listOf(MonitorWithoutQuorum).properties },
     {
       description:
         'The monitors of this and other drained probes that have fewer independent locations than their ' +
-        'quorum while those are offline. They then report an outage as MAYBE DOWN',
+        'quorum while those are offline, because it is set or no location is left. They then report an ' +
+        'outage as MAYBE DOWN, or not at all',
     },
   ),
 })

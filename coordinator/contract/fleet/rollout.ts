@@ -1,4 +1,4 @@
-/** Rolls out newly added locations to existing monitors. */
+/** The monitors that a location has yet to join. */
 import { Type } from 'typebox'
 import { monitorSettings } from '../monitors/monitor-settings.ts'
 import { nameSchemas } from '../names.ts'
@@ -15,7 +15,6 @@ import {
   Text,
 } from '../schemas.ts'
 
-/** Limited because each monitor is looked up for every probe, and a change locks all of them. */
 export const rolloutMonitorsMax = 200
 
 export const RolloutQuery = query({ customer_id: OwnerFilter, cursor: pagingQuery.cursor })
@@ -24,6 +23,7 @@ const Location = Type.Object({
   probe_id: ProbeId,
   probe_name: field(Text, 'The name of the probe', 'Virginia'),
   last_outcome: field(orNull(Text), 'The outcome of its latest test of the monitor; null if none', 'timeout'),
+  text: field(Text, 'Why it has not joined', 'Test messages from there do not arrive.'),
 })
 
 const Step = Type.Object({
@@ -37,11 +37,7 @@ const Step = Type.Object({
     examples: [['us.probe.example']],
   }),
   waiting_for: Type.Array(Location, { description: 'The locations from which a test has yet to pass' }),
-  vantages: field(
-    orNull(Int),
-    'The locations it would get with a quorum of two; null if it is not ready',
-    null,
-  ),
+  vantages: field(orNull(Int), 'Always null, because the quorum rises by itself', null),
 })
 
 export const Rollout = Type.Object({
@@ -50,9 +46,9 @@ export const Rollout = Type.Object({
     examples: [['eu.probe.example', 'us.probe.example']],
   }),
   data: Type.Array(Step, {
-    description: `Those of the next ${rolloutMonitorsMax} monitors for which there is something to do`,
+    description: `Up to ${rolloutMonitorsMax} monitors`,
   }),
-  next_cursor: field(orNull(Text), 'Pass it as `cursor` for further monitors, even if `data` is empty', null),
+  next_cursor: field(orNull(Text), 'Pass it as `cursor` for further monitors', null),
 })
 
 export const RolloutRequest = query({

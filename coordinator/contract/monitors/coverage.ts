@@ -8,7 +8,7 @@ export const coverageFields = {
     'Its maximum time to alert in seconds, once a test has passed and with all locations healthy',
     540,
   ),
-  vantages: field(Int, 'How many locations it asks for', 3),
+  vantages: field(Int, 'How many locations test it', 3),
   locations: Type.Array(Text, {
     description:
       'The regions of the working probes that test it, or are about to. After a dry run, a new monitor may ' +

@@ -6,10 +6,12 @@
  * web/setup/monitors. If probes need it, add it to `PlanRules` in common/wire/assignment.ts.
  */
 
-import { type Static, Type } from 'typebox'
+import { type Static, type TSchema, Type } from 'typebox'
 import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
 import { type MonitorTarget, planFields } from '../../../common/wire/assignment.ts'
 import { budgetMin } from '../../core/monitors/quotas/budget.ts'
+import { derivedNames, wishNames } from '../../core/monitors/settings/wish.ts'
+import { differences } from '../../core/text/differences.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
 import { Target } from './target.ts'
@@ -21,8 +23,8 @@ const typeSummaries = [...Map.groupBy(kinds, (kind) => monitorTypes[kind].summar
 export const DailyBudget = Type.Integer({ minimum: budgetMin(1), maximum: 1_000_000, examples: [50] })
 
 /**
- * These bounds apply to every service level. Defaults that depend on the service level or on other settings
- * are in monitor-timing.ts.
+ * These bounds apply to every service level. Settings without a default are derived unless they are set
+ * (core/monitors/settings).
  */
 const settings = {
   name: { schema: field(Name, 'The name of the monitor. It appears at the start of SMS alerts') },
@@ -46,14 +48,12 @@ const settings = {
     schema: field(Seconds(1, 6 * 3600, 120), 'How long a test may take before it counts as slow, in seconds'),
   },
   retest_wait_s: {
-    default: 30,
     schema: field(
       Seconds(1, 3600, 30),
       'How long a probe waits after a failed test before it tests again, in seconds',
     ),
   },
   hard_confirm_s: {
-    default: 180,
     schema: field(
       Seconds(0, 3600, 180),
       'How long a permanent error (such as a 5xx rejection, bounce, unknown domain or failed login) must ' +
@@ -84,7 +84,6 @@ const settings = {
   },
   mode: { schema: Mode },
   follow_up: {
-    default: false,
     schema: field(
       Type.Boolean(),
       'For monitors that send a message: when a reply is overdue by the history of the monitor, send ' +
@@ -105,7 +104,8 @@ const settings = {
     default: null,
     schema: field(
       Type.Union([PolicyId, Type.Null()]),
-      "The customer's escalation policy; null for none. A team policy alerts either way",
+      "The customer's escalation policy; null for none. A new monitor gets the customer's only policy by " +
+        'default. A team policy alerts either way',
       '01a10b2a-50ee-76b1-af03-675a1600a35a',
     ),
   },
@@ -120,15 +120,21 @@ const settings = {
   },
 }
 
-/** A preset is shorthand for several settings, not a setting itself (manage/monitors/presets.ts). */
 export const Preset = field(
   oneOf('quick', 'classic'),
-  'Fills in `follow_up` and `period_s` of a monitor that sends a message, unless they are given too. ' +
-    '`quick`: follow-up tests, and a test from some location at least every 5 minutes, as far as the ' +
-    'service level and all sending limits allow. `classic`: none, and an interval of 20 minutes',
+  'The speed of a monitor that sends a message. `quick`: follow-up tests, and a test from some location ' +
+    'every 5 minutes. `classic`: none, and an interval of 20 minutes. The service level and sending limits ' +
+    "can lengthen both. Default: the service level's, or else `classic`",
   'quick',
 )
 export type Preset = Static<typeof Preset>
+
+export const SetFields = Type.Array(oneOf(...wishNames), {
+  maxItems: wishNames.length,
+  uniqueItems: true,
+  description: 'The settings that a user has set. Mailscout derives the others, and keeps them right',
+  examples: [['preset']],
+})
 
 type SettingName = keyof typeof settings
 export const settingNames = Object.keys(settings) as SettingName[]
@@ -137,6 +143,24 @@ export const monitorSettings = Object.fromEntries(
   settingNames.map((name) => [name, settings[name].schema]),
 ) as {
   [K in SettingName]: (typeof settings)[K]['schema']
+}
+
+const releasable = <Schema extends TSchema>(schema: Schema) =>
+  Type.Union([schema, Type.Null()], {
+    description: `${(schema as { description?: string }).description}. Null lets Mailscout derive it`,
+  })
+
+/** What a change can say about the wish. */
+export const wishChange = {
+  ...(Object.fromEntries(derivedNames.map((name) => [name, releasable(monitorSettings[name])])) as {
+    [K in (typeof derivedNames)[number]]: ReturnType<typeof releasable<(typeof monitorSettings)[K]>>
+  }),
+  preset: releasable(Preset),
+  set_fields: field(
+    SetFields,
+    'Which settings are set afterwards, besides those that get another value. Without it, a setting that ' +
+      'is sent with its present value stays as it is, set or derived',
+  ),
 }
 
 /** As stored: the target refers to a password instead of containing it (manage/monitors/login.ts). */
@@ -160,5 +184,11 @@ export const settingsOf = (row: MonitorSettings): MonitorSettings =>
 
 /** The settings that are sent to probes. */
 export const planSettings = settingNames.filter((name) => planFields.includes(name))
+
+/** Whether it needs new assignments, because the test plan or its slots in the timetable differ. */
+export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
+  [...planSettings, 'vantages' as const, 'follow_up' as const].some(
+    (name) => differences(before[name], after[name]).length > 0,
+  )
 
 nameSchemas({ MonitorKind: monitorSettings.kind, Preset })

@@ -88,7 +88,9 @@ export const SettingWarning = Type.Object({
       "relay or return mailbox, or the forward mailbox, does. `relay_cap`: the customer's monitors need " +
       'more messages an hour than a probe relays for one customer. `legacy_tls`: outdated TLS is ' +
       'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. ' +
-      "`sending_quota`: an outgoing monitor can use up a sending service's small plan. More may be added",
+      "`sending_quota`: an outgoing monitor can use up a sending service's small plan. " +
+      '`slowed`: a sending limit lengthens its interval. `slows_others`: saving it lengthens the intervals ' +
+      'of other monitors. `not_joined`: a location has not passed it. More may be added',
     'mailbox_quota',
   ),
   text: field(

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
+import { changeReasons } from '../../core/monitors/settings/changes.ts'
 import { type Lack, lacks } from '../../core/monitors/time-to-alert/lacks.ts'
 import { RunningTest } from '../history/results.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
@@ -27,7 +28,7 @@ import {
   Time,
 } from '../schemas.ts'
 import { ForwardAddress } from './forwards.ts'
-import { monitorSettings, Preset } from './monitor-settings.ts'
+import { monitorSettings, Preset, SetFields, wishChange } from './monitor-settings.ts'
 import { Certificate, MessagesPerDay, MonitorWarning, Route, SettingWarning } from './monitor-warnings.ts'
 
 export const decisions = ['pending', 'up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed'] as const
@@ -101,6 +102,12 @@ export const Monitor = Type.Object({
   customer_name: field(Text, "The customer's name", 'Acme'),
   customer_labels: field(shownIdentifiers.labels, "The customer's labels", { plan: 'gold' }),
   ...monitorSettings,
+  preset: field(
+    Type.Union([Preset, Type.Null()]),
+    'Its speed, set or from its service level; null for a service check',
+    'quick',
+  ),
+  set_fields: SetFields,
   ...shownIdentifiers,
   locked_fields: field(
     Type.Array(Text),
@@ -246,13 +253,16 @@ export const NewMonitor = query({
   name,
   kind,
   target,
-  ...partial({ ...optional, ...identifiers, preset: Preset }).properties,
+  ...partial({ ...optional, ...identifiers, preset: wishChange.preset }).properties,
+  set_fields: Type.Optional(
+    field(SetFields, 'For a copy of a monitor: only these of the given values are set'),
+  ),
   team_policy_id: Type.Optional(team_policy_id),
 })
-export const MonitorChange = partial({ ...monitorSettings, ...identifiers, preset: Preset, team_policy_id })
+export const MonitorChange = partial({ ...monitorSettings, ...wishChange, ...identifiers, team_policy_id })
 export const reset_timings = field(
   Type.Boolean(),
-  'With `preset`: also return the timeouts, delays and mode to their defaults. Default: false',
+  'With `preset`: also release the timeouts, delays and mode. Default: false',
   false,
 )
 export const PresetChange = query({
@@ -270,6 +280,20 @@ const Job = Type.Object({
   probe_id: ProbeId,
 })
 export const Jobs = Type.Object({ jobs: Type.Array(Job, { description: 'One test per location' }) })
+
+export const TimeChange = Type.Object({
+  id: field(Id, 'The id of its entry in the audit log', '01a2092d-db90-7245-8dab-b4817253edc6'),
+  at: field(Time, 'When it changed', at('16:09:20.310')),
+  before_s: field(Int, 'The maximum time to alert before, without any wait in the escalation policy', 510),
+  after_s: field(Int, 'The same afterwards', 540),
+  reason: field(
+    oneOf(...changeReasons),
+    '`edit`: a user changed the monitor. `locations`: a probe joined or left. `sending_limit`: its share ' +
+      'of a limit changed. `service_level`: that changed. `reply_times`: its replies have become slower or ' +
+      'faster. `defaults`: its settings were first derived, as after an upgrade',
+    'locations',
+  ),
+})
 
 export const NewPause = query({
   until: Type.Optional(
@@ -338,6 +362,7 @@ nameSchemas({
   Pause,
   ActiveMaintenance: InMaintenance,
   NewPause,
+  TimeToAlertChange: TimeChange,
   PresetChange,
   PresetResult,
   RequestedTests: Jobs,

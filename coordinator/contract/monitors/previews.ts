@@ -14,7 +14,7 @@ import {
   query,
   Text,
 } from '../schemas.ts'
-import { monitorSettings, Preset } from './monitor-settings.ts'
+import { monitorSettings, Preset, wishChange } from './monitor-settings.ts'
 import { MessagesPerDay, SettingWarning } from './monitor-warnings.ts'
 import { PresetChange, reset_timings, team_policy_id } from './monitors.ts'
 
@@ -49,7 +49,7 @@ export const Preview = Type.Object({
       quorum,
     },
     {
-      description: 'The settings that a `preset`, a budget or a default may fill in, as they would be saved',
+      description: 'The settings that are derived unless they are set, as they would be saved',
     },
   ),
   detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
@@ -59,10 +59,15 @@ export const Preview = Type.Object({
   }),
   messages_per_day: MessagesPerDay,
   warnings: Type.Array(SettingWarning, {
-    description: 'What to consider before saving. Only operators get `probe_quota`',
+    description: 'What to consider before saving',
     examples: [[]],
   }),
   service_level: LevelName,
+  level_preset: field(
+    Type.Union([Preset, Type.Null()]),
+    'The default speed of the service level; null if it names none',
+    null,
+  ),
   period_min_s: field(Int, 'The shortest interval that the service level allows, in seconds', 300),
   vantages_max: field(Int, 'The maximum number of locations that the service level allows', 3),
   modes: Type.Array(Mode, { description: 'The modes that the service level allows' }),
@@ -78,7 +83,7 @@ const {
 } = monitorSettings
 export const ChangeToPreview = query({
   monitor_ids: field(PresetChange.properties.monitor_ids, 'The monitors that would get the change'),
-  ...partial({ ...ofAlerts, preset: Preset, reset_timings, team_policy_id }).properties,
+  ...partial({ ...ofAlerts, ...wishChange, reset_timings, team_policy_id }).properties,
 })
 const Figures = (description: string) =>
   Type.Object(

@@ -48,7 +48,9 @@ export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number
     testsSince(location, Math.max(sinceMs, failingRun(location).passBefore?.started_ms ?? 0)).some(
       (first) =>
         (first === test ? test.followed_up : isRetestOf(test, first, rules)) &&
-        (first.reason === 'probe_unproven' || (first.reason === 'failed' && test.verdict !== 'waiting')),
+        (first.reason === 'probe_unproven' ||
+          first.reason === 'on_trial' ||
+          (first.reason === 'failed' && test.verdict !== 'waiting')),
     )
   return (
     usable.every(failedTwice) && usable.some(({ test }) => test !== null && hasLasted(test, sinceMs, rules))

@@ -3,8 +3,8 @@
  *
  * 1. Only a test that really ran counts (for logins, see logins.ts).
  * 2. A pass always counts.
- * 3. A failure does not count if it may be specific to the probe as a sender: it is rejected while another
- *    location passes, greylisted as a new sender, or unknown to the responder.
+ * 3. A failure does not count if it may be specific to the probe: the probe has not joined the monitor by a
+ *    pass, it is rejected while another location passes, or it is deferred 30 days after its last pass.
  * 4. Any other failure counts if the steps that it depends on worked at its probe (self-checks/rule.ts).
  *
  * verdict.ts applies these rules to one test. This file supplies the context from the other locations.
@@ -21,11 +21,11 @@ import type {
   VotingLocation,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { isOffline } from './presence.ts'
+import { abstains, isOffline, isStillTesting } from './presence.ts'
 import { allWork } from './self-checks/rule.ts'
-import type { FailureCircumstances, TestFact } from './verdict.ts'
+import type { TestFact } from './verdict.ts'
 import { isKnownSender, isPass, isRejectedWidely, verdictOf } from './verdict.ts'
-import { assignedLocations, castVote, isLocationGone, sawFailure } from './votes.ts'
+import { assignedLocations, castVote, isLocationGone } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
@@ -70,10 +70,7 @@ function withAllVerdicts(
 ): Moment {
   const rejections = rejectionPeriods(state, evidence)
   const agreed = agreedOutcomes(evidence)
-  const withVerdicts = (
-    location: LocationEvidence,
-    more = (_: TestFact): FailureCircumstances => ({}),
-  ): VotingLocation => ({
+  const withVerdicts = (location: LocationEvidence, is_last_resort = false): VotingLocation => ({
     ...location,
     tests: location.tests.map((test) => {
       const rejects_all = rejections.some(
@@ -83,25 +80,28 @@ function withAllVerdicts(
         rejects_all,
         may_repeat: waivesSelfCheck(location) && !wasCutOff(location, test, evidence),
         locations_agree: agreed.includes(test.outcome),
-        maybe_ignored:
-          test.outcome === 'timeout' &&
-          test.started_ms < (location.answered_since_ms ?? Number.NEGATIVE_INFINITY),
-        ...more(test),
+        has_responder: evidence.has_responder === true,
+        is_last_resort,
       }
       // This runs for every test of every evaluation, and adding fields to a spread is slow.
       return Object.assign({}, test, verdictOf(test, location, nowMs, circumstances))
     }),
   })
-  const answered = evidence.locations.filter(({ unanswered }) => !unanswered).map((one) => withVerdicts(one))
-  const locations = evidence.locations.map(
-    (location) =>
-      answered.find(({ probe_id }) => probe_id === location.probe_id) ??
-      withVerdicts(location, (test) =>
-        test.outcome === 'timeout' ? newLocationCircumstances(test, answered) : {},
-      ),
-  )
+  const moment = {
+    rules,
+    evidence: { ...evidence, locations: evidence.locations.map((one) => withVerdicts(one)) },
+    nowMs,
+  }
+  const isOnTrial = ({ joined_ms, is_refused }: LocationEvidence) => joined_ms === null && !is_refused
+  // If no location that has joined is left, the failures of a trial are enough for MAYBE DOWN.
+  if (!evidence.locations.some(isOnTrial) || moment.evidence.locations.some((one) => isWitness(one, moment)))
+    return moment
+  const locations = evidence.locations.map((one) => withVerdicts(one, isOnTrial(one)))
   return { rules, evidence: { ...evidence, locations }, nowMs }
 }
+
+const isWitness = (location: VotingLocation, moment: Moment): boolean =>
+  location.joined_ms !== null && !abstains(location) && isStillTesting(location, moment)
 
 /**
  * The periods in which policy rejections count as failures. A broken virus scanner responds much like a
@@ -123,9 +123,9 @@ function rejectionPeriods({ blocked, incident }: Known, evidence: Evidence): Spa
 
 /** How two independent locations that used to pass now fail, although all their steps work. */
 function agreedOutcomes({ locations }: Evidence): Outcome[] {
-  const failing = locations.flatMap(({ domain, tests, passed_ms }) => {
+  const failing = locations.flatMap(({ domain, tests, joined_ms }) => {
     const newest = tests.find(({ outcome, steps }) => outcome !== 'not_run' && allWork(steps))
-    return passed_ms === null || newest === undefined ? [] : { domain, outcome: newest.outcome }
+    return joined_ms === null || newest === undefined ? [] : { domain, outcome: newest.outcome }
   })
   return [...Map.groupBy(failing, ({ outcome }) => outcome)].flatMap(([outcome, alike]) =>
     !isPass(outcome) && independentCount(alike) >= 2 ? outcome : [],
@@ -140,27 +140,4 @@ function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence:
   const { started_ms, finished_ms, reported_ms = finished_ms } = test
   const waited = reported_ms > finished_ms + reportMsMax && (connected_ms ?? 0) > finished_ms
   return waited && evidence.observing_since_ms < started_ms
-}
-
-/**
- * A responder ignores return domains that it was not given, so a new location may time out although mail
- * works. Its timeout counts only if all locations known to the responder fail too, and only as much as
- * theirs.
- */
-function newLocationCircumstances(
-  { started_ms }: TestFact,
-  answered: readonly VotingLocation[],
-): FailureCircumstances {
-  const newestUpTo = (atMs: number, { tests }: VotingLocation) =>
-    tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
-  const latest = answered.flatMap((location) => {
-    const test = newestUpTo(Number.POSITIVE_INFINITY, location)
-    // Ignore what a location reported before it went offline.
-    return test === undefined || (location.lost && test.started_ms < started_ms) ? [] : [test]
-  })
-  const hadBegun = answered.flatMap((location) => newestUpTo(started_ms, location) ?? []).some(sawFailure)
-  const passedSince = firstPassSince(started_ms, { locations: [...answered] }) !== null
-  const allFail = latest.length > 0 && latest.every(sawFailure)
-  if (!hadBegun || passedSince || !allFail) return { maybe_ignored: true }
-  return { unsupported: !latest.some(({ verdict }) => verdict === 'fail') }
 }

@@ -14,6 +14,8 @@ const inconclusiveReasons: ReadonlySet<VoteView['reason']> = new Set([
   'sender_blocked',
   'never_passed_greylisting',
   'responder_not_updated',
+  'not_joined',
+  'on_trial',
   'fails_widely',
 ])
 

@@ -50,10 +50,10 @@ export type LocationEvidence<Test = TestFact> = {
   only_reconnected?: true
   passed_ms: number | null
   address_since_ms: number | null
-  /** The responder is not known to answer its return domain. */
-  unanswered?: true
-  /** Earlier tests had another return address, which the responder may have ignored. */
-  answered_since_ms?: number
+  /** As in verdict.ts. */
+  joined_ms: number | null
+  /** It has not joined, and has failed while another location passed (fleet/trials.ts). */
+  is_refused?: true
   contradicted: number
   rejected_by?: number
   monitors_held: number
@@ -72,6 +72,8 @@ export type Evidence<Test = TestFact> = {
   /** The start of the oldest unsettled failing test whose result was delayed, or null. */
   late_since_ms: number | null
   without_references?: boolean
+  /** A responder replies to the tests, and only to the return domains that it was given. */
+  has_responder?: boolean
 }
 
 /**

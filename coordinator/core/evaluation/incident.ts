@@ -54,8 +54,8 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
  */
 function isUnavailable(vote: CastVote, moment: Moment): boolean {
   if (vote.reason === 'sender_blocked' || vote.reason === 'never_passed_greylisting') return true
-  // The responder may ignore this location, so its tests would still time out after the outage.
-  if (vote.location.unanswered) return true
+  // Its tests may still fail after the outage.
+  if (vote.location.joined_ms === null) return true
   if (vote.vote === 'pass') return false
   return vote.vote === 'fail' ? isOffline(vote.location, moment) : !isStillTesting(vote.location, moment)
 }

@@ -59,7 +59,7 @@ function unusableProbes(before: readonly string[], moment: Moment): string[] {
  * The monitored server rejects or ignores this probe. That is no fault of the probe, and has its own warning.
  */
 const isTurnedAway = ({ tests: [newest] }: VotingLocation): boolean =>
-  newest?.reason === 'sender_blocked' || newest?.reason === 'responder_not_updated'
+  ['sender_blocked', 'responder_not_updated', 'not_joined', 'on_trial'].includes(newest?.reason ?? '')
 
 /**
  * Until when the location's last usable result is fresh. With `graceFromMs`, it has as long for a result
@@ -117,7 +117,7 @@ const sharedStages: readonly (string | null | undefined)[] = [forwardMailboxStag
 
 /**
  * Records in the state the connected probes without usable results, for which placement tries a spare
- * (fleet/stand-ins.ts).
+ * (fleet/handover.ts).
  */
 export function withStalledProbes(
   { stalled: before = [], ...state }: MonitorState,

@@ -18,6 +18,8 @@ export type VerdictReason =
   | 'fails_widely'
   | 'never_passed_greylisting'
   | 'responder_not_updated'
+  | 'not_joined'
+  | 'on_trial'
   | 'sender_blocked'
   | 'not_run'
   | 'no_test_yet'
@@ -52,7 +54,7 @@ export type TestFact = {
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
 export type FailureCircumstances = Omit<Leeway, 'passed_ms'> &
-  Partial<Record<'rejects_all' | 'maybe_ignored' | 'unsupported', boolean>>
+  Partial<Record<'rejects_all' | 'has_responder' | 'is_last_resort', boolean>>
 
 /** `needs_retest`: the failure counts only together with a second one. */
 type TestVerdict = {
@@ -65,8 +67,11 @@ export type TestWithVerdict = TestFact & TestVerdict
 export type LocationContext = {
   /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
   passed_ms: number | null
-  /** When the probe's return address last changed, or null if it never did. */
-  address_since_ms: number | null
+  /**
+   * The start of its first pass of this target, from its present host and with its present return address.
+   * Null if there is none. Earlier tests are a trial.
+   */
+  joined_ms: number | null
   /** The number of unrelated mail systems that reject the probe as a sender. */
   rejected_by?: number
   /** The number of unrelated mail domains that fail for this probe but pass later from another region. */
@@ -99,8 +104,8 @@ export function verdictOf(
 ): TestVerdict {
   const {
     rejects_all,
-    maybe_ignored,
-    unsupported,
+    has_responder,
+    is_last_resort,
     locations_agree = false,
     may_repeat = false,
   } = circumstances
@@ -114,27 +119,29 @@ export function verdictOf(
   const isAboutUser = test.stage === 'auth' || test.deferred_after_login
   if (test.outcome === 'deferred' && !isAboutUser && !isKnownSender(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
-  if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
+  const isTrial = !hasJoined(test.started_ms, context)
+  if (isTrial && has_responder && test.outcome === 'timeout')
+    return { verdict: 'abstain', reason: 'responder_not_updated' }
+  if (isTrial && !is_last_resort) return { verdict: 'abstain', reason: 'not_joined' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
-  if (weight === 'counts' && !unsupported) return { verdict: 'fail', reason: 'failed' }
-  if (weight === 'if_repeated' && !unsupported)
-    return { verdict: 'fail', reason: 'failed', needs_retest: true }
+  if (weight === 'counts' && !isTrial) return { verdict: 'fail', reason: 'failed' }
+  if (weight === 'if_repeated' && !isTrial) return { verdict: 'fail', reason: 'failed', needs_retest: true }
   if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
-  return { verdict: 'abstain', reason: 'probe_unproven' }
+  return { verdict: 'abstain', reason: isTrial ? 'on_trial' : 'probe_unproven' }
 }
+
+export const hasJoined = (atMs: number, { joined_ms }: Pick<LocationContext, 'joined_ms'>): boolean =>
+  joined_ms !== null && joined_ms <= atMs
 
 /** How long a greylisting server may remember a sender that has passed. After that it defers it again. */
 export const greylistMemoryMs = 30 * dayMs
 
-/**
- * Whether the server should know this location as a sender at `atMs`. A pass from an earlier return address
- * does not count, because the server saw a different sender.
- */
+/** Whether the server should know this location as a sender at `atMs`. */
 export const isKnownSender = (
   atMs: number,
-  { passed_ms, address_since_ms }: Pick<LocationContext, 'passed_ms' | 'address_since_ms'>,
+  context: Pick<LocationContext, 'passed_ms' | 'joined_ms'>,
 ): boolean =>
-  passed_ms !== null && passed_ms >= atMs - greylistMemoryMs && passed_ms >= (address_since_ms ?? 0)
+  hasJoined(atMs, context) && (context.passed_ms ?? Number.NEGATIVE_INFINITY) >= atMs - greylistMemoryMs
 
 /**
  * A probe that tests thousands of mail systems always finds a few that only it cannot reach. The threshold

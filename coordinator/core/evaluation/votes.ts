@@ -185,7 +185,7 @@ export function retestsOnItsOwn(location: VotingLocation): boolean {
 
 /** The location saw a failure, even if its vote does not count for lack of a self-check or a re-test. */
 export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
-  ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
+  ['failed', 'probe_unproven', 'on_trial', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
 export const tallyVotes = (votes: readonly CastVote[]): VoteTally =>
   tallyBallots(votes.map((vote): Ballot => ({ domain: vote.location.domain, vote: vote.vote })))

@@ -1,5 +1,9 @@
 /** Predicts what draining a probe does to a monitor, by the rules that then assign it (succession.ts). */
+
 import { dayMs } from '../../../common/durations.ts'
+import { deriveSettings, type Level } from '../monitors/settings/derive.ts'
+import { countLocations, type LocatedMonitor } from '../monitors/settings/locations.ts'
+import type { Wish } from '../monitors/settings/wish.ts'
 import { isAmong } from './handover.ts'
 import {
   chooseHolders,
@@ -13,7 +17,14 @@ import {
 /** After a longer drain, nobody would remember that a probe is missing. */
 export const drainMsMax = 7 * dayMs
 
-export type DrainedMonitor = MonitorToPlace & { is_watched: boolean; current: readonly HeldPhase[] }
+export type DrainedMonitor = MonitorToPlace &
+  Omit<LocatedMonitor, 'kind' | 'target'> & {
+    is_watched: boolean
+    current: readonly HeldPhase[]
+    wish: Wish
+    level: Level
+    daily_budget: number | null
+  }
 
 export type DrainOutcome = {
   /** Null if the probe does not test the monitor. */
@@ -24,6 +35,8 @@ export type DrainOutcome = {
   fails_elsewhere: boolean
   /** The independent locations that are left while all drained probes are away. */
   locations: number
+  /** Its quorum while they are away. It falls with its locations, unless it is set. */
+  quorum: number
   loses_quorum: boolean
 }
 
@@ -37,7 +50,15 @@ export function drainOutcome(
   probes: readonly ProbeCandidate[],
   records?: TrackRecords,
 ): DrainOutcome {
-  const { holders, hoped, trials, isRefused } = chooseHolders(monitor, monitor.current, probes, records)
+  const known = probes.map((probe) => ({ ...probe, enrolled: true }))
+  const { locations: counted } = countLocations({ ...monitor, ...monitor.plan }, known)
+  const { vantages, quorum } = deriveSettings(monitor.wish, {
+    ...monitor,
+    ...monitor.plan,
+    locations: counted,
+  })
+  const placed = { ...monitor, vantages, quorum }
+  const { holders, hoped, trials, isRefused } = chooseHolders(placed, monitor.current, probes, records)
   const has = (some: readonly { probe_id: string }[]) => isAmong(some, { probe_id: probeId })
   // A probe that has failed is tried again and again, but nobody should wait for that.
   const isHopeful = trials.length > 0 && trials.every(({ failed_ms }) => failed_ms < monitor.now_ms - dayMs)
@@ -48,6 +69,7 @@ export function drainOutcome(
     is_untested: has(holders) && !has(expected),
     fails_elsewhere: has(expected) && isRefused,
     locations,
-    loses_quorum: locations < monitor.quorum,
+    quorum,
+    loses_quorum: locations < quorum,
   }
 }

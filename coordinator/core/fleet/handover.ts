@@ -3,8 +3,10 @@
  * a monitor keeps a location that has passed until a trial test has shown that the next one can take over.
  * placement.ts makes the choice that would be best if all could.
  */
+
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
+import type { Outcome } from '../../../common/wire/results.ts'
 import { independentCount } from '../evaluation/failure-domain.ts'
 import { type Candidate, fillPositions, type Holder, isInService, type ProbeState } from './placement.ts'
 
@@ -13,8 +15,11 @@ export type TrackRecord = {
   passed_ms: number
   failed_ms: number
   asked_ms: number
-  /** Its first and last tests that really ran and failed. Read only if it was asked for one. */
-  failures?: { first_ms: number; last_ms: number } | null
+  /** A pass that still holds, as early a one as is known. */
+  joined_ms?: number | null
+  /** Its first failure since its last pass, and its newest. */
+  first_failed_ms?: number
+  failure?: { outcome: Outcome; reason_code: string | null } | null
 }
 
 /** `is_unsuited`: it seems unable to run such a test, or has no usable results. It stays until replaced. */
@@ -45,7 +50,7 @@ export type Handover = {
 }
 
 /** A firewall or a responder may have changed since. It is also the longest drain. */
-const passLastsMs = 7 * dayMs
+export const passLastsMs = 7 * dayMs
 /** While a holder is drained or offline, somebody is likely to be repairing the cause. */
 export const retryUrgentMs = 15 * minuteMs
 const retryMs = dayMs
@@ -77,20 +82,18 @@ export function handOver(monitor: Moving, current: readonly Holder[], all: reado
   const best = choose(isWanted)
   const refused = all.filter((probe) => isNew(probe) && isAmong(best, probe) && retryAtMs(probe) > now_ms)
 
-  const answerMs = jobStartMsMax + monitor.timeout_s * 1000 + minuteMs
-  const isAwaited = ({ asked_ms, failed_ms }: Contender) =>
-    asked_ms > failed_ms && now_ms < asked_ms + answerMs
+  const answerMs = answerMsOf(monitor)
   // A holder that has not tested yet may turn out to be unable.
   const hasUntested = all.some(isNew) && all.some((probe) => isAmong(holders, probe) && isUntested(probe))
   const times = [
-    ...trials.map((probe) => (isAwaited(probe) ? probe.asked_ms : now_ms) + answerMs),
+    ...trials.map((probe) => (isAwaited(probe, answerMs, now_ms) ? probe.asked_ms : now_ms) + answerMs),
     ...refused.map(retryAtMs),
     ...(hasUntested ? [now_ms + monitor.period_s * 1000 + answerMs] : []),
   ]
   return {
     holders,
     trials,
-    asked: trials.filter((probe) => !isAwaited(probe)),
+    asked: trials.filter((probe) => !isAwaited(probe, answerMs, now_ms)),
     hoped,
     isRefused: refused.length > 0 || trials.some(({ failed_ms, passed_ms }) => failed_ms > passed_ms),
     hasUnproven:
@@ -100,13 +103,20 @@ export function handOver(monitor: Moving, current: readonly Holder[], all: reado
   }
 }
 
+/** How long a requested test may take to start, run and be reported. */
+export const answerMsOf = ({ timeout_s }: Pick<Moving, 'timeout_s'>): number =>
+  jobStartMsMax + timeout_s * 1000 + minuteMs
+
+export const isAwaited = ({ asked_ms, failed_ms }: TrackRecord, answerMs: number, nowMs: number): boolean =>
+  asked_ms > failed_ms && nowMs < asked_ms + answerMs
+
 export const isAmong = (some: readonly { probe_id: string }[], { probe_id }: { probe_id: string }): boolean =>
   some.some((one) => one.probe_id === probe_id)
 
 export const passes = ({ passed_ms, failed_ms }: TrackRecord): boolean => passed_ms > failed_ms
 const onlyFails = ({ passed_ms, failed_ms }: TrackRecord): boolean => passed_ms === 0 && failed_ms > 0
 const isUntested = (probe: Contender): boolean => probe.healthy && probe.passed_ms + probe.failed_ms === 0
-const isProven = (probe: Contender, nowMs: number): boolean =>
+export const isProven = (probe: Contender, nowMs: number): boolean =>
   passes(probe) && probe.passed_ms > nowMs - passLastsMs
 
 /** Gives the positions of less proven probes to those that have passed. */

@@ -6,10 +6,11 @@
 import { firstSlotFrom } from '../../../common/timetable.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
-import { ableToRun, canRun, type Fitness, runsNothing, type Test } from './can-run.ts'
+import { ableToRun, canRun, type Fitness, runsNothing } from './can-run.ts'
 import { type Contender, type Handover, handOver, isAmong, type TrackRecord } from './handover.ts'
-import { type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
-import { chooseStandIns, withoutStandIns } from './stand-ins.ts'
+import { isInService, type ProbeState, phaseMs } from './placement.ts'
+import type { Trials } from './trial-states.ts'
+import { planTrials, type Trying } from './trials.ts'
 
 export type ProbeCandidate = { probe_id: string } & Fitness & ProbeState & FailureDomain
 
@@ -35,6 +36,11 @@ export type MonitorToAssign = {
   is_watched: boolean
   /** The probes that have no usable results for it (evaluation/presence.ts). */
   stalled?: readonly string[] | null
+  /** These four are for trials of further probes (trials.ts). */
+  wanted: number
+  is_troubled: boolean
+  trials: Trials
+  takeRoom?: NonNullable<Trying['takeRoom']>
   /** No probe should test the monitor. */
   idle: boolean
   plan: TestPlan
@@ -48,8 +54,9 @@ export type Succession = {
   testsAtOnce: boolean
   /** Its locations are not as it asks for, so any change among the probes may improve them. */
   isShort: boolean
-  /** The probes that must show with a test that they can take over, and when to look again (handover.ts). */
+  /** The probes that must show with a test that they can take over or join, and when to look again. */
   askedIds: string[]
+  trials: Trials
   review_ms: number | null
 }
 
@@ -62,12 +69,18 @@ export function succession(
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
   const {
     holders = [],
-    standIns = [],
+    contenders = [],
     asked = [],
     hasUnproven = false,
     review_ms = null,
   } = idle ? {} : chooseHolders(monitor, current, probes, records)
-  const wanted = [...holders, ...standIns].map(({ probe_id, position }) => ({
+  // A pending monitor has no test that another could be compared with.
+  const joining =
+    idle || records === undefined
+      ? { asked: [], trials: {}, review_ms: null }
+      : planTrials({ ...monitor, ...plan }, holders, contenders)
+  const reviewsMs = [review_ms, joining.review_ms].filter((atMs) => atMs !== null)
+  const wanted = holders.map(({ probe_id, position }) => ({
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
@@ -103,8 +116,9 @@ export function succession(
         hasUnproven ||
         Boolean(monitor.stalled) ||
         locationsInService(wanted, probes) < vantages),
-    askedIds: asked.map(({ probe_id }) => probe_id),
-    review_ms,
+    askedIds: [...new Set([...asked, ...joining.asked].map(({ probe_id }) => probe_id))],
+    trials: joining.trials,
+    review_ms: reviewsMs.length === 0 ? null : Math.min(...reviewsMs),
   }
 }
 
@@ -120,30 +134,22 @@ export const locationsInService = (
   )
 
 /** What the choice of a monitor's locations depends on. */
-export type MonitorToPlace = Pick<
-  MonitorToAssign,
-  'vantages' | 'quorum' | 'now_ms' | 'stalled' | 'daily_budget'
-> & {
+export type MonitorToPlace = Pick<MonitorToAssign, 'vantages' | 'quorum' | 'now_ms' | 'stalled'> & {
   plan: Pick<TestPlan, 'monitor_id' | 'kind' | 'target' | 'period_s' | 'timeout_s'>
 }
 /** By probe. There are none for a monitor that is pending, which has no location to lose. */
 export type TrackRecords = ReadonlyMap<string, TrackRecord> | undefined
 export type HeldPhase = Pick<CurrentAssignment, 'probe_id' | 'phase_ms' | 'period_s'>
 
-/** How many probes could run this test now. */
-export const countAble = (probes: readonly ProbeCandidate[], test: Test): number =>
-  ableToRun(probes.filter(isInService), test).length
-
 const noRecord: TrackRecord = { passed_ms: 0, failed_ms: 0, asked_ms: 0 }
 
 export function chooseHolders(
-  { plan, vantages, quorum, now_ms, stalled, daily_budget }: MonitorToPlace,
-  assigned: readonly HeldPhase[],
+  { plan, vantages, quorum, now_ms, stalled }: MonitorToPlace,
+  current: readonly HeldPhase[],
   probes: readonly ProbeCandidate[],
   records?: TrackRecords,
-): Handover & { standIns: Holder[] } {
+): Handover & { contenders: Contender[] } {
   const recordOf = (probeId: string) => records?.get(probeId) ?? noRecord
-  const current = withoutStandIns(assigned, recordOf)
   const isPending = records === undefined
   const isStalled = ({ probe_id }: { probe_id: string }) => stalled?.includes(probe_id) === true
   // An impaired probe is better than one that is offline.
@@ -182,16 +188,5 @@ export function chooseHolders(
     distinct,
     contenders,
   )
-  if (isPending) return { ...handover, standIns: [], trials: [], asked: [], review_ms: null }
-  const usable = assigned.filter((probe) => !isStalled(probe))
-  // A budget pays for only one timetable in each position.
-  const standIns = daily_budget ? [] : chooseStandIns(handover.holders, contenders, usable)
-  if (standIns.length === 0) return { ...handover, standIns }
-  const review_ms = Math.min(handover.review_ms ?? Number.POSITIVE_INFINITY, now_ms + period_s * 1000)
-  return {
-    ...handover,
-    standIns,
-    asked: handover.asked.filter((probe) => !isAmong(standIns, probe)),
-    review_ms,
-  }
+  return { ...handover, contenders, ...(isPending && { trials: [], asked: [], review_ms: null }) }
 }

@@ -28,6 +28,7 @@ const doubts: Record<Doubt, string> = {
   may_be_faulty: 'probe may be faulty',
   may_be_greylisted: 'probe may be greylisted',
   unknown_to_responder: 'responder may not know probe',
+  never_passed: 'probe has never passed',
   not_in_forward: 'forward may lack this probe',
 }
 

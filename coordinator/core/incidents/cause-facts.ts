@@ -23,7 +23,12 @@ export type CauseCode =
 
 /** Why the vote behind a cause does not count. */
 export type Doubt =
-  'not_verified' | 'may_be_faulty' | 'may_be_greylisted' | 'unknown_to_responder' | 'not_in_forward'
+  | 'not_verified'
+  | 'may_be_faulty'
+  | 'may_be_greylisted'
+  | 'unknown_to_responder'
+  | 'not_in_forward'
+  | 'never_passed'
 
 /** Stored with incidents and notifications, so codes and fields may be added but never renamed. */
 export type CauseFacts = {

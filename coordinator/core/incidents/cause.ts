@@ -146,6 +146,8 @@ const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
   fails_widely: 'may_be_faulty',
   never_passed_greylisting: 'may_be_greylisted',
   responder_not_updated: 'unknown_to_responder',
+  not_joined: 'never_passed',
+  on_trial: 'never_passed',
 }
 
 function factsOf(

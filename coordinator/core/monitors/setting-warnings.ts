@@ -1,5 +1,5 @@
 /** Warnings about settings that are allowed but have drawbacks. */
-import type { VerdictReason } from '../evaluation/verdict.ts'
+import { type Trial, trialText } from '../fleet/trial-states.ts'
 import type { Excess } from './quotas/monitor-quota.ts'
 import { type SendingUse, sendingRisk } from './quotas/sending-quota.ts'
 
@@ -10,6 +10,9 @@ export const settingWarningCodes = [
   'legacy_tls',
   'missing_forwards',
   'sending_quota',
+  'slowed',
+  'slows_others',
+  'not_joined',
 ] as const
 export type SettingWarning = {
   code: (typeof settingWarningCodes)[number]
@@ -42,16 +45,21 @@ export const legacyTlsWarning: SettingWarning = {
   period_s: null,
 }
 
-/** `return_address`: set with `accept_echo`. */
-type Location = { return_address: string | null; reason: VerdictReason }
-
-export function missingForwards(locations: readonly Location[]): SettingWarning[] {
-  const missing = locations.flatMap(
-    ({ return_address, reason }) => (reason === 'responder_not_updated' && return_address) || [],
-  )
-  if (missing.length === 0) return []
-  const text =
-    `Nothing has come back to ${missing.join(', ')}. Add that to the forward, or use a monitor of the type ` +
-    'Forward, which needs only one address.'
-  return [{ code: 'missing_forwards', text, period_s: null }]
+/** The probes that have failed their trial. With `accept_echo`, a forward has to name each of them. */
+export function trialWarnings(trials: readonly Trial[], acceptsEcho: boolean): SettingWarning[] {
+  const failed = trials.filter(({ state }) => state !== 'running')
+  return [...Map.groupBy(failed, ({ state }) => state)].map(([state, alike]) => {
+    const all = (name: 'return_address' | 'probe_name') => alike.map((trial) => trial[name]).join(', ')
+    if (acceptsEcho && state === 'no_reply') {
+      const text =
+        `Nothing has come back to ${all('return_address')}. Add that to the forward, or use a ` +
+        'monitor of the type Forward, which needs only one address.'
+      return { code: 'missing_forwards', text, period_s: null }
+    }
+    return {
+      code: 'not_joined',
+      text: `It is not tested from ${all('probe_name')}. ${trialText(state)}`,
+      period_s: null,
+    }
+  })
 }

@@ -15,6 +15,7 @@ import type { SeenCertificate } from '../monitors/certificates.ts'
 import type { FailingLocations } from '../monitors/failing-locations.ts'
 import type { AlikeRefusals } from '../monitors/forwards/refusals.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
+import type { SlowingLimit } from '../monitors/quotas/allowances.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { GatewayEvidence } from '../notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
@@ -182,6 +183,7 @@ export interface InstallationEvidence {
   failing_work: readonly FailingWork[]
   silent_monitors: readonly SilentMonitors[]
   shared_refusals?: readonly AlikeRefusals[]
+  slowing_limits?: readonly SlowingLimit[]
   sms_overages: readonly SmsOverage[]
   /** All but the console. */
   sms_gateways: readonly GatewayEvidence[]

@@ -15,6 +15,7 @@ import { forwardsRefused } from './kinds/installation/forwards-refused.ts'
 import { keyLost } from './kinds/installation/lost-key.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
 import { replicaUnused } from './kinds/installation/replica.ts'
+import { limitSlows } from './kinds/installation/sending-limit.ts'
 import { sharedCause } from './kinds/installation/shared-cause.ts'
 import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
@@ -120,6 +121,7 @@ const bySubject = {
     background_work: workFailing,
     silence: silentMonitors,
     sms_exceeded: smsExceeded,
+    sending_limit: limitSlows,
   },
 } satisfies { [S in SubjectType]: Record<string, KindAbout<S>> }
 

@@ -34,7 +34,6 @@ export const readEvidence = async (
 ): Promise<WithEvidence[]> =>
   loadEvidence(sql, await readMonitors(sql, monitors), {
     withoutReferences: settings.references.length === 0,
-    returnDomains: settings.returnDomains,
   })
 
 export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMonitor[]): Promise<void> {
@@ -71,7 +70,7 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   )
   await reviewPlacement(tx, all)
   await learnOverdue(
-    sql,
+    tx,
     all.filter(showsReplyTimes).map(({ monitor }) => monitor),
   )
   await noteSigns(sql, await findSigns(tx, all, incidentOf))
@@ -98,9 +97,12 @@ async function findSigns(
 
 async function reviewPlacement({ sql }: Transaction, all: readonly Evaluated[]): Promise<void> {
   const idsOf = (some: readonly Evaluated[]) => some.map(({ monitor }) => monitor.monitor_id)
-  // Whether a spare stands in also depends on the other locations' results.
-  const keyOf = ({ stalled, decision }: MonitorState) => stalled && [decision, ...stalled].join()
-  const changed = all.filter(({ monitor, state }) => keyOf(state) !== keyOf(monitor.state))
+  const keyOf = ({ stalled }: MonitorState) => stalled?.join()
+  const hasJoined = ({ monitor, evidence }: Evaluated) =>
+    evidence.locations.some(
+      ({ probe_id, planned, joined_ms }) => planned && joined_ms !== null && !(probe_id in monitor.joined),
+    )
+  const changed = all.filter((one) => keyOf(one.state) !== keyOf(one.monitor.state) || hasJoined(one))
   const stalled = all.filter(({ state }) => state.stalled !== undefined)
   if ((await reassignStalled(sql, idsOf(changed), idsOf(stalled))) > 0) await announce(sql, 'assign')
 }

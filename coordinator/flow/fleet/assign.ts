@@ -2,13 +2,14 @@
 
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { type MonitorToAssign, succession } from '../../core/fleet/succession.ts'
+import { succession, type TrackRecords } from '../../core/fleet/succession.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { insertJobs, type NewJob } from '../../store/evaluation/evaluation.ts'
 import {
   type AssignmentChange,
   claimMonitorsToAssign,
+  type DueMonitor,
   endAssignments,
   insertAssignments,
   monitorsToAssign,
@@ -21,18 +22,20 @@ import {
 } from '../../store/fleet/assignments.ts'
 import { findIdleRelays } from '../../store/fleet/idle-relays.ts'
 import { findBusyProbes } from '../../store/fleet/probe-link.ts'
+import { reassignOutdated } from '../../store/fleet/reviews.ts'
 import { readTrackRecords } from '../../store/fleet/track-records.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { requestTests } from '../monitors/request-tests.ts'
 import type { Queue } from '../queues/queue.ts'
 import { reviewImpairments } from './health.ts'
+import { readTrialRoom } from './trial-room.ts'
 
 /** Large enough to amortize the commit, and small enough that locks are held only briefly. */
 const monitorsAtOnce = 500
 /** More do not fit into a database notification. */
 const spotsMax = 1000
 
-export const assignmentQueue = (): Queue<MonitorToAssign> => ({
+export const assignmentQueue = (): Queue<DueMonitor> => ({
   rows: monitorsToAssign,
   title: 'Assignment',
   share: 1000,
@@ -43,27 +46,28 @@ export const assignmentQueue = (): Queue<MonitorToAssign> => ({
   handle: assign,
 })
 
-async function assign(
-  { sql, runtime, logger }: Transaction,
-  monitors: readonly MonitorToAssign[],
-): Promise<void> {
-  const { probes, mark } = await readCandidates(sql)
+async function assign(tx: Transaction, monitors: readonly DueMonitor[]): Promise<void> {
+  const { sql, runtime, logger } = tx
+  const { probes, ...marks } = await readCandidates(sql)
   const status = await readCurrentAssignments(sql, monitors)
   const recordsOf = await readTrackRecords(
     sql,
     monitors.filter(({ idle }) => !idle),
     ({ plan }) => status.has(plan.monitor_id),
   )
-  const planned = monitors.map((monitor) => {
+  const planOf = (monitor: DueMonitor) => {
     const { customer_id, generation, plan } = monitor
     const { monitor_id } = plan
-    return {
-      customer_id,
-      monitor_id,
-      generation,
-      ...succession(monitor, status.get(monitor_id) ?? [], probes, recordsOf(monitor)),
-    }
-  })
+    const records = recordsOf(monitor)
+    const next = succession(monitor, status.get(monitor_id) ?? [], probes, records)
+    return { customer_id, monitor_id, generation, joined: joinedIn(records), ...next }
+  }
+  const plans = new Map(monitors.map((monitor) => [monitor, planOf(monitor)]))
+  // Counting the load of accounts takes long, so it waits until a trial is wanted.
+  const trying = monitors.filter((monitor) => plans.get(monitor)?.askedIds.length)
+  for (const [monitor, takeRoom] of await readTrialRoom(tx, trying))
+    plans.set(monitor, planOf({ ...monitor, takeRoom }))
+  const planned = [...plans.values()]
   const given = planned.flatMap(({ customer_id, given }) =>
     given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
   )
@@ -92,7 +96,7 @@ async function assign(
   await setAssigned(
     sql,
     planned.map((one) => (isPutOff(one) ? { ...one, review_ms: againMs } : one)),
-    mark,
+    marks,
   )
 
   const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
@@ -107,6 +111,11 @@ async function assign(
     changed.map(({ customer_id, monitor_id }) => ({ kind: 'monitor', customer_id, id: monitor_id })),
   )
 }
+
+const joinedIn = (records: TrackRecords): Record<string, number> | null =>
+  records === undefined
+    ? null
+    : Object.fromEntries([...records].flatMap(([id, { joined_ms }]) => (joined_ms ? [[id, joined_ms]] : [])))
 
 /**
  * Leaves out first tests that would expire unsent. Those monitors begin with their first scheduled test. A
@@ -127,10 +136,13 @@ async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[
     })
 }
 
-/** Marks monitors for reassignment if they have too few locations, or a faulty one that can be replaced. */
+/** Marks monitors for reassignment if they lack locations, have a faulty one, or their facts have changed. */
 export async function reviewAssignments({ database: { system }, runtime }: DatabaseContext): Promise<void> {
   await reviewImpairments(system)
-  const waiting = (await reassignShort(system)) + (await reassignFromOfflineProbes(system))
+  const waiting =
+    (await reassignShort(system)) +
+    (await reassignFromOfflineProbes(system)) +
+    (await reassignOutdated(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
   const tries = await findIdleRelays(system)

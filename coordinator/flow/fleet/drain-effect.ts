@@ -11,6 +11,7 @@ export type DrainEffect = {
   untested: number
   staying: number
   failing_elsewhere: number
+  lowering_quorum: number
   losing_quorum: number
   /** The requested page of those that lose their quorum, and one more if there is a next page. */
   losing: (DrainedMonitorRow & { locations: number })[]
@@ -29,6 +30,7 @@ export async function readDrainEffect(
     untested: 0,
     staying: 0,
     failing_elsewhere: 0,
+    lowering_quorum: 0,
     losing_quorum: 0,
     losing: [],
   }
@@ -36,15 +38,16 @@ export async function readDrainEffect(
     const recordsOf = await readTrackRecords(sql, monitors, () => true)
     for (const monitor of monitors) {
       const outcome = drainOutcome(monitor, probeId, probes, recordsOf(monitor))
-      const { place, locations, loses_quorum } = outcome
+      const { place, locations, quorum, loses_quorum } = outcome
       if (outcome.is_untested) effect.untested += 1
       if (outcome.fails_elsewhere) effect.failing_elsewhere += 1
       if (place === 'moves') effect.moving += 1
       if (place === 'stays') effect.staying += 1
+      if (quorum < monitor.quorum) effect.lowering_quorum += 1
       if (!loses_quorum) continue
       effect.losing_quorum += 1
       const isOnPage = (before === undefined || monitor.id < before) && effect.losing.length <= limit
-      if (isOnPage) effect.losing.push({ ...monitor, locations })
+      if (isOnPage) effect.losing.push({ ...monitor, locations, quorum })
     }
   }
   return effect

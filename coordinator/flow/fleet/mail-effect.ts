@@ -27,7 +27,7 @@ export async function readMailEffect(sql: Sql, question: Question, paging: Pagin
   const concernsReferences = address !== null && !plan.account?.smtp && !isWithin(domainOf(address), known)
   const joined = await findProbes(sql, newlyJoined(probe.id, fleets))
   return {
-    ...(await readAffectedMonitors(sql, { probeId: probe.id, address, losing, namedDomains }, paging)),
+    ...(await readAffectedMonitors(sql, { address, losing, namedDomains }, paging)),
     same_location_as: joined.map(({ name }) => name).sort(),
     references: concernsReferences ? references.map((reference) => reference.address) : [],
   }

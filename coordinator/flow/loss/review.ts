@@ -84,7 +84,6 @@ async function withVerdicts(
   if (oldest === undefined) return messages
   const loaded = await loadEvidence(tx.sql, [monitor], {
     withoutReferences: tx.settings.references.length === 0,
-    returnDomains: tx.settings.returnDomains,
     testsSinceMs: oldest.sent_ms,
   })
   const { evidence } = only(loaded)

@@ -1,13 +1,16 @@
 /** The maximum time to alert of settings that are not saved yet. Both previews of the API use it. */
-import type { Timing } from '../../contract/monitors/monitor-timing.ts'
+
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
+import type { Derived } from '../../core/monitors/settings/wish.ts'
 import { contractS, type Reach } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { stepsOfPolicies, stepsOfTeam } from '../../store/monitors/time-to-alert.ts'
 
 /** `id` is null for a new monitor. */
-export type MonitorDraft = Timing & {
+export type MonitorDraft = Derived & {
+  daily_budget: number | null
+  escalation_policy_id: string | null
   id: string | null
   customer_id: string
   effective_team_policy_id: string | null

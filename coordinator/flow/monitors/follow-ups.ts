@@ -1,11 +1,14 @@
 /** The coordinator's part of follow-up tests: it learns when a reply is overdue. */
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
+import { timeChange } from '../../core/monitors/settings/changes.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { readReplyHistories, saveOverdue } from '../../store/monitors/follow-ups.ts'
+import type { Transaction } from '../context.ts'
+import { recordAdjustments } from './follow-facts.ts'
 
-export async function learnOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]): Promise<void> {
+export async function learnOverdue(tx: Transaction, monitors: readonly ClaimedMonitor[]): Promise<void> {
+  const { sql } = tx
   const historyOf = await readReplyHistories(sql, monitors)
   const changed = monitors.flatMap((monitor) => {
     const overdue_s = overdueSOf(historyOf(monitor))
@@ -13,6 +16,11 @@ export async function learnOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]
   })
   if (changed.length === 0) return
   const saved = await saveOverdue(sql, changed)
+  const learned = changed.flatMap(({ monitor_id: id, customer_id, rules, overdue_s }) => {
+    const time = timeChange(rules, { ...rules, overdue_s }, 'reply_times')
+    return time.time_to_alert && saved.some((one) => one.id === id) ? { id, customer_id, detail: time } : []
+  })
+  await recordAdjustments(tx, learned)
   await announce(sql, 'assign')
   await announceAll(
     sql,

@@ -43,9 +43,9 @@ export function statedTimeToAlert(
 function newestEvaluated({ evidence: loaded }: Shown, { references }: Installation) {
   if (loaded === null) return () => null
   const { state, rules, now_ms } = loaded.monitor
-  // Before the first reply, messages from all locations time out alike, and none of them is new.
-  const known = loaded.evidence.locations.map(({ unanswered, ...location }) =>
-    unanswered && state.watched ? { ...location, unanswered } : location,
+  // Before the first pass, all locations fail alike, and none of them is on trial.
+  const known = loaded.evidence.locations.map((location) =>
+    state.watched ? location : { ...location, joined_ms: 0 },
   )
   const evidence = { ...loaded.evidence, locations: known, without_references: references.length === 0 }
   const { locations } = readMoment(state, rules, evidence, now_ms).moment.evidence

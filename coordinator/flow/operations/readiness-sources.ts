@@ -8,7 +8,6 @@ import { unusableLists } from '../../core/operations/readiness/blocklists.ts'
 import { reviewMethods } from '../../core/operations/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/operations/readiness/facts.ts'
 import { findGaps } from '../../core/operations/readiness/on-call.ts'
-import { probesOutside } from '../../core/operations/readiness/return-domains.ts'
 import { findUnwarned } from '../../core/operations/readiness/severe-warnings.ts'
 import type { InstallationEvidence } from '../../core/warnings/evidence.ts'
 import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
@@ -19,6 +18,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
 import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
+import { listTrialGroups } from '../../store/fleet/joining.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { countForwards, readForwardLoad } from '../../store/monitors/forwards.ts'
@@ -31,9 +31,9 @@ import {
   listPhones,
   listReachedPhones,
   listUsedPolicies,
+  namedMax,
   nameLongPending,
   nameSilentSteps,
-  nameUnansweredMonitors,
   nameUntestedPhones,
   readMonitorFacts,
   readNewest,
@@ -126,13 +126,7 @@ export const readinessSources: Sources<Context, Read> = {
     },
   },
   long_pending: { what: 'the pending monitors', read: ({ sql }) => nameLongPending(sql) },
-  unanswered: {
-    what: 'the use of return domains',
-    read({ sql, installation, setup }) {
-      const outside = probesOutside(installation.probes, setup.returnDomains).map(({ id }) => id)
-      return nameUnansweredMonitors(sql, outside, setup.returnDomains)
-    },
-  },
+  trials: { what: 'the trials of probes', read: ({ sql }) => listTrialGroups(sql, namedMax) },
 }
 
 export function ungrouped(read: Read): OwnFacts {

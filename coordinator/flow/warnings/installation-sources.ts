@@ -12,6 +12,7 @@ import { isPort25Used } from '../../store/fleet/monitor-groups.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { readDependents } from '../../store/fleet/too-old.ts'
 import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
+import { listSlowingLimits } from '../../store/monitors/senders.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import { readBackups } from '../../store/operations/backups.ts'
 import { listCertificateEnds } from '../../store/operations/root-keys.ts'
@@ -65,6 +66,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     what: 'the state of the SMS gateways',
     read: ({ sql, settings }) => readGateways(sql, settings),
   },
+  slowing_limits: { what: 'the slowed monitors', read: ({ sql }) => listSlowingLimits(sql) },
   sms_overages: { what: 'the SMS counts', read: ({ sql }) => listSmsOverages(sql) },
 }
 

@@ -2,6 +2,8 @@ import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { CustomerChange, NewCustomer } from '../../contract/access/customers.ts'
+import { modesGranted, openPeriodMinS } from '../../core/monitors/settings/derive.ts'
+import { followFacts } from '../../flow/monitors/follow-facts.ts'
 import { saveCustomerAction, signedBy } from '../../store/access/customer-actions.ts'
 import {
   type CustomerRow,
@@ -12,13 +14,13 @@ import {
 import { reporterFingerprints } from '../../store/access/leftovers.ts'
 import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { outdateMonitorsOf } from '../../store/fleet/reviews.ts'
+import { lockFirstMonitorsOf } from '../../store/monitors/derivation.ts'
 import { monitorsBeyond } from '../../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
-import { adjustMonitors } from '../monitors/adjust-monitors.ts'
-import { modesGranted, openPeriodMinS } from '../monitors/monitor-rules.ts'
 import { requireFreeExternalId } from './identifiers.ts'
-import { levelOf, lockKnownCustomer } from './known-customer.ts'
+import { lockKnownCustomer } from './known-customer.ts'
 
 export async function createCustomer(
   tx: Tx,
@@ -34,6 +36,9 @@ export async function createCustomer(
   return row
 }
 
+/** The others follow in the background, because results for these wait until the commit. */
+const adjustedAtOnce = 500
+
 export async function changeCustomer(
   tx: Tx,
   actor: Actor,
@@ -41,24 +46,20 @@ export async function changeCustomer(
 ): Promise<CustomerRow> {
   const level = service_level === undefined ? undefined : await levelNamed(tx.sql, service_level)
   await requireFreeExternalId(tx.sql, 'customers', null, own.external_id, id)
-  let monitors_adjusted: number | undefined
-  if (level !== undefined || adjust_monitors) {
+  let isMoved = false
+  if (level !== undefined) {
     const customer = await lockKnownCustomer(tx.sql, id)
-    const from = await levelOf(tx.sql, id)
-    const to = level ?? from
-    refuseOverQuota(customer, to)
-    if (adjust_monitors) monitors_adjusted = await adjustMonitors(tx, actor, customer, { from, to })
-    else await refuseMonitorsBeyond(tx.sql, id, to)
+    refuseOverQuota(customer, level)
+    if (adjust_monitors === false) await refuseMonitorsBeyond(tx.sql, id, level)
+    isMoved = customer.service_level !== level.name
   }
   const row = found(
     await updateCustomer(tx.sql, id, { ...own, ...(level && { service_level_id: level.id }) }),
     'customer',
   )
-  const detail = {
-    ...own,
-    ...(level && { service_level: level.name }),
-    ...(adjust_monitors && { monitors_adjusted }),
-  }
+  if (isMoved) await outdateMonitorsOf(tx.sql, id)
+  if (isMoved || adjust_monitors) await followFacts(tx, await lockFirstMonitorsOf(tx.sql, id, adjustedAtOnce))
+  const detail = { ...own, ...(level && { service_level: level.name }) }
   await audit(tx, actor, 'customer.change', { id, customer_id: id }, detail)
   return row
 }
@@ -97,8 +98,7 @@ async function refuseMonitorsBeyond(sql: Sql, customerId: string, level: Service
   throw new MailscoutError(
     'SERVICE_LEVEL_EXCEEDED',
     `Some monitors exceed the limits of ${level.name} (period_s, open_period_s, vantages, mode): ` +
-      `change or delete ${beyond.join(', ')} first, ` +
-      'or adjust the monitors in the same step (adjust_monitors)',
+      `change or delete ${beyond.join(', ')} first, or leave out adjust_monitors`,
     { field: 'service_level' },
   )
 }

@@ -11,11 +11,11 @@ import { insertBuiltInProbe } from '../../store/fleet/built-in-probe.ts'
 import { audit, systemActor, type Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 
-/** Monitors start with one location, and the limits allow anything that the operator may want later. */
+/** The limits allow anything that the operator may want later. */
 const ownLevel: ServiceLevel = {
   name: 'own',
   vantages: 5,
-  quorum: 1,
+  quorum: 2,
   period_min_s: 5,
   mode: 'hedged',
   channels: ['sms', 'voice'],

@@ -1,12 +1,10 @@
-/** The two steps that extend monitors to new locations: a test from there, then a quorum of two. */
+/** Repeats trials at once, for somebody who has just removed their cause. */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { nextStep, rolloutQuorum } from '../../core/fleet/rollout.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { insertJobs } from '../../store/evaluation/evaluation.ts'
 import type { RolloutRow } from '../../store/fleet/rollout.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
-import { changeMonitor } from '../monitors/monitors.ts'
 
 /** A test from a probe that is not assigned to the monitor has no vote. Returns the monitors' ids. */
 export async function testFromNewLocations(
@@ -18,12 +16,14 @@ export async function testFromNewLocations(
   const probeIds = new Set<string>()
   for (const monitor of monitors) {
     const { id: monitor_id, customer_id } = monitor
-    const wanted = nextStep(monitor).waiting_for.map(({ probe_id }) => ({
-      id: uuidv7(tx.runtime),
-      probe_id,
-      customer_id,
-      monitor_id,
-    }))
+    const wanted = monitor.trials
+      .filter(({ state }) => state !== 'no_room')
+      .map(({ probe_id }) => ({
+        id: uuidv7(tx.runtime),
+        probe_id,
+        customer_id,
+        monitor_id,
+      }))
     const requested = await insertJobs(tx.sql, wanted, 'test_now', jobStartMsMax)
     const jobs = requested.map(({ id, probe_id }) => ({ id, probe_id }))
     if (jobs.length === 0) continue
@@ -37,16 +37,4 @@ export async function testFromNewLocations(
     [...probeIds].map((probe_id) => ({ probe_id })),
   )
   return tested
-}
-
-/** Status and history are kept, as the target is the same. Returns the ids of the changed monitors. */
-export async function raiseQuorum(tx: Tx, actor: Actor, monitors: readonly RolloutRow[]): Promise<string[]> {
-  const changed: string[] = []
-  for (const monitor of monitors) {
-    const { vantages } = nextStep(monitor)
-    if (vantages === null) continue
-    await changeMonitor(tx, actor, { id: monitor.id, vantages, quorum: rolloutQuorum })
-    changed.push(monitor.id)
-  }
-  return changed
 }

@@ -1,9 +1,10 @@
 /** What a change of saved monitors would do to their alerts. Nothing is written. */
+
 import type { Static } from 'typebox'
-import { timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import type { ChangePreview, ChangeToPreview } from '../../contract/monitors/previews.ts'
 import { mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
 import { volumeOf } from '../../core/monitors/quotas/volume.ts'
+import { withoutWish } from '../../core/monitors/settings/wish.ts'
 import { type Installation, reachesAnybody } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { expectedTimesToAlert } from '../../flow/monitors/expected-time-to-alert.ts'
 import type { ServiceLevelRow } from '../../store/access/service-levels.ts'
@@ -15,12 +16,12 @@ import { levelOf } from '../access/known-customer.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 import { beyondLevel, timingErrors } from './monitor-rules.ts'
-import { presetSettings, presetWithDefaults, withPreset } from './presets.ts'
+import { settle, wishAfter, wishWithPreset } from './wishes.ts'
 
 export async function previewChange(
   tx: Tx,
   actor: Actor,
-  { monitor_ids, preset, reset_timings, team_policy_id, ...asked }: Static<typeof ChangeToPreview>,
+  { monitor_ids, reset_timings, team_policy_id, ...asked }: Static<typeof ChangeToPreview>,
   installation: Installation,
 ): Promise<Static<typeof ChangePreview>> {
   const { sql } = tx
@@ -28,23 +29,29 @@ export async function previewChange(
   const stored = await findBareMonitors(sql, actor.customer_id, ids)
   if (stored.length < ids.length) found(undefined, 'monitor')
   const levels = new Map<string, ServiceLevelRow>()
-  const drafts = []
-  for (const before of stored) {
-    const { id, customer_id } = before
-    const level = levels.get(customer_id) ?? (await levelOf(sql, customer_id))
-    levels.set(customer_id, level)
-    drafts.push({ id, customer_id, level, before, settings: { ...before, ...asked } })
-  }
-  const filled = preset ? await (reset_timings ? presetWithDefaults : presetSettings)(tx, preset, drafts) : []
   const keepsTeam = team_policy_id === undefined || actor.customer_id !== null
-  const edits = drafts.map(({ before, level }, index) => {
+  const wanted = []
+  for (const before of stored) {
+    const level = levels.get(before.customer_id) ?? (await levelOf(sql, before.customer_id))
+    levels.set(before.customer_id, level)
     const effective_team_policy_id = keepsTeam
       ? before.effective_team_policy_id
       : (team_policy_id ?? level.team_policy_id)
-    const edited = { ...before, ...withPreset(before, filled[index], asked), effective_team_policy_id }
-    const after = timingAfterEdit(before, edited, level, asked)
-    return { after, isValid: [...timingErrors(after), ...beyondLevel(after, level)].length === 0 }
-  })
+    const reset = asked.preset && reset_timings ? wishWithPreset(before, asked.preset, true) : before.wish
+    const wish = wishAfter({ ...before, wish: reset }, level, asked)
+    wanted.push({
+      before,
+      level,
+      monitor: { ...before, ...withoutWish(asked), wish, effective_team_policy_id },
+    })
+  }
+  const settled = await settle(tx, wanted)
+  const edits = wanted.map(({ before, level, monitor }, index) => ({
+    after: found(settled[index], 'monitor').monitor,
+    isValid:
+      [...timingErrors(monitor, level, before.wish), ...beyondLevel(monitor.wish, level, before.wish)]
+        .length === 0,
+  }))
   const present = await figuresOf(sql, stored, installation)
   const changed = await figuresOf(
     sql,

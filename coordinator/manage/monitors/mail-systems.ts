@@ -19,13 +19,7 @@ import { requireCustomer } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
 import { type FieldError, found, RequestError } from '../errors.ts'
-import {
-  addMonitor,
-  type NewMonitorRequest,
-  type PreparedMonitor,
-  prepareMonitor,
-  withPresets,
-} from './monitors.ts'
+import { addMonitors, type NewMonitorRequest, type PreparedMonitor, prepareMonitor } from './monitors.ts'
 
 export type SystemWithMonitors = MailSystemRow & { monitors: MonitorRow[] }
 
@@ -34,12 +28,12 @@ export async function createMailSystem(tx: Tx, actor: Actor, input: NewSystem): 
   const system = { id: uuidv7(tx.runtime), customer_id, name: input.name }
   await requireCustomer(tx.sql, customer_id)
   await withinLimits(tx, system, ['mail_systems'], () => insertMailSystem(tx.sql, system))
-  for (const monitor of await prepareMembers(tx, customer_id, system.id, input))
-    await addMonitor(tx, customer_id, monitor)
+  const added = await addMonitors(tx, customer_id, await prepareMembers(tx, customer_id, system.id, input))
   const created = await readMailSystem(tx.sql, customer_id, system.id)
   const monitors = created.monitors.map(({ id }) => id)
   await audit(tx, actor, 'mail_system.create', system, { name: system.name, monitors })
-  return created
+  const sharingOf = (id: string) => added.find(({ monitor }) => monitor.id === id)?.warnings() ?? []
+  return { ...created, monitors: created.monitors.map((one) => ({ ...one, sharing: sharingOf(one.id) })) }
 }
 
 export async function changeMailSystem(
@@ -62,15 +56,10 @@ export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Prom
   await audit(tx, actor, 'mail_system.delete', system)
 }
 
-export async function readMailSystem(
-  sql: Sql,
-  whose: Whose,
-  id: string,
-  returnDomains: readonly string[] = [],
-): Promise<SystemWithMonitors> {
+export async function readMailSystem(sql: Sql, whose: Whose, id: string): Promise<SystemWithMonitors> {
   const system = await known(sql, whose, id)
   const ids = (await monitorsOfSystems(sql, [system])).map((monitor) => monitor.id)
-  return { ...system, monitors: await findMonitors(sql, whose, ids, returnDomains) }
+  return { ...system, monitors: await findMonitors(sql, whose, ids) }
 }
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>
@@ -87,7 +76,7 @@ async function announceSystem(sql: Sql, system: MailSystemRow): Promise<string[]
 function membersOf(
   { customer_id: _, name: systemName, monitors = [], ...common }: NewSystem,
   mail_system_id: string,
-): (NewMonitorRequest & Pick<NewSystem, 'preset'>)[] {
+): NewMonitorRequest[] {
   return monitors.map((monitor, index) => {
     const before = monitors.slice(0, index).filter(({ kind }) => kind === monitor.kind).length
     const name = `${systemName} ${kindName(monitor.kind)}${before === 0 ? '' : ` ${before + 1}`}`
@@ -105,7 +94,7 @@ async function prepareMembers(
   const { customer_id: _, name: __, monitors: asked = [], ...common } = request
   const prepared: PreparedMonitor[] = []
   const errors: RequestError[] = []
-  const members = await withPresets(tx, customer_id, membersOf(request, mail_system_id))
+  const members = membersOf(request, mail_system_id)
   for (const [index, member] of members.entries()) {
     const place = (error: FieldError): FieldError => {
       const { field } = error

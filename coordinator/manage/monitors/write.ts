@@ -3,26 +3,29 @@
  * wait for, unless a target changes. `finishWrites` does, so call it shortly before the commit.
  */
 
+import { overdueSMin } from '../../../common/follow-up.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { needsReassignment } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
+import { timeChange } from '../../core/monitors/settings/changes.ts'
 import { suspendNewMonitors } from '../../flow/monitors/pause.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
 import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
+import { type Basis, basisNames } from '../../store/monitors/derivation.ts'
 import { requestEvaluations } from '../../store/monitors/monitor-changes.ts'
-import { insertMonitors, replaceMonitor } from '../../store/monitors/monitors.ts'
+import { insertMonitors, replaceMonitor, type StoredMonitor } from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
 import { withinSystemLimit } from '../access/limits.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { showTarget, type TakenTarget } from './login.ts'
-import { needsReassignment } from './monitor-rules.ts'
 import { isDifferentTarget } from './target-identity.ts'
+import { needsDerivation } from './wishes.ts'
 
 /** What a monitor has besides its settings. A new one gets the defaults for those that are left out. */
 export type Attached = Partial<MonitorIdentifiers & { team_policy_id: string | null }>
-type Monitor = MonitorKey & MonitorSettings & Attached
+type Monitor = StoredMonitor & Partial<Basis> & Attached
 type Secret = TakenTarget['secret']
 
 /** `change` is missing for a new monitor. */
@@ -51,35 +54,52 @@ export async function writeNew(tx: Tx, added: readonly { monitor: Monitor; secre
   await suspendNewMonitors(tx, monitors)
 }
 
-export const auditNew = (tx: Tx, actor: Actor, { id, customer_id, team_policy_id, ...settings }: Monitor) => {
+export const auditNew = (
+  tx: Tx,
+  actor: Actor,
+  { id, customer_id, team_policy_id, wish, ...settings }: Monitor,
+) => {
   const detail = {
-    ...settings,
+    ...Object.fromEntries(
+      Object.entries(settings).filter(([name]) => !basisNames.some((one) => one === name)),
+    ),
+    ...(wish.preset && { preset: wish.preset }),
     ...(team_policy_id && { team_policy_id }),
     target: showTarget(settings.target),
   }
   return audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
 }
 
+type Change = { before: Monitor & { overdue_s: number }; after: Monitor; secret?: Secret; logged: object }
+
+const timed = (monitor: Monitor, overdue_s: number) => ({
+  ...monitor,
+  overdue_s: monitor.follow_up ? overdue_s : null,
+})
+
 /** The caller has locked `before`. `logged`: the fields for the audit log, whose target loses its secret. */
 export async function writeChange(
   tx: Tx,
   actor: Actor,
-  { before, after, secret, logged }: { before: Monitor; after: Monitor; secret?: Secret; logged: object },
+  { before, after, secret, logged }: Change,
 ): Promise<Written> {
-  const { id, customer_id } = before
+  const { id, customer_id, overdue_s } = before
   const differs = (name: keyof Monitor) => before[name] !== after[name]
   const reassign = needsReassignment(before, after)
   const moved = isDifferentTarget(before.target, after.target)
   await storeSecret(tx, customer_id, secret)
   if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
   const joined = differs('mail_system_id') ? after.mail_system_id : null
-  await withinSystemLimit(tx, customer_id, joined, () => replaceMonitor(tx.sql, after, { reassign, moved }))
+  await withinSystemLimit(tx, customer_id, joined, () =>
+    replaceMonitor(tx.sql, after, { reassign, moved, review: needsDerivation(before, after) }),
+  )
   const unused = secretsOf(before).filter((held) => !secretsOf(after).includes(held))
   await deleteSecrets(tx.sql, customer_id, unused)
   await audit(tx, actor, 'monitor.change', before, {
     ...logged,
     ...('target' in logged && { target: showTarget(after.target) }),
     ...(secret && { password_changed: true }),
+    ...timeChange(timed(before, overdue_s), timed(after, moved ? overdueSMin : overdue_s), 'edit'),
   })
   const alertsOthers =
     differs('escalation_policy_id') || differs('team_policy_id') || differs('mail_system_id')

@@ -1,4 +1,5 @@
 /** The append-only audit log. Each entry is written in the same transaction as its change. */
+import type { TimeChange } from '../../core/monitors/settings/changes.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -55,3 +56,11 @@ export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
       order by id desc limit ${paging.limit + 1}) line
     order by id desc`
 }
+
+/** Newest first. */
+export const listTimeChanges = (sql: Sql, monitorId: string, paging: Paging) =>
+  sql<(TimeChange & { id: string; at: number })[]>`
+    select id, at, change.* from audit_log,
+      jsonb_to_record(detail->'time_to_alert') as change (before_s int, after_s int, reason text)
+    where object = ${`monitor ${monitorId}`} and detail ? 'time_to_alert' and ${olderThan(sql, paging)}
+    order by id desc limit ${paging.limit + 1}`

@@ -9,6 +9,8 @@ export type ServiceLevel = Pick<
 > & {
   /** How many monitors a customer may have; null: unlimited. */
   monitors_max: Tables['service_levels']['monitors_max']
+  /** The speed of monitors that have none of their own. */
+  preset?: Tables['service_levels']['preset']
   uptime_target_percent?: Tables['service_levels']['uptime_target_percent']
   team_policy_id?: Tables['service_levels']['team_policy_id']
 }
@@ -16,7 +18,7 @@ export type ServiceLevelRow = Required<ServiceLevel> & Pick<Tables['service_leve
 
 const columns = (sql: Sql) =>
   sql`id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max,
-    uptime_target_percent, team_policy_id, created_at`
+    preset, uptime_target_percent, team_policy_id, created_at`
 
 export async function listServiceLevels(
   sql: Sql,

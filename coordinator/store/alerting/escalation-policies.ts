@@ -141,3 +141,10 @@ export async function monitorIdsWithPolicy(sql: Sql, customerId: string, id: str
     where customer_id = ${customerId} and escalation_policy_id = ${id} and deleted_at is null`
   return rows.map((row) => row.id)
 }
+
+/** Null unless the customer has exactly one. */
+export async function findOnlyPolicyId(sql: Sql, customerId: string): Promise<string | null> {
+  const [first, second] = await sql<{ id: string }[]>`
+    select id from escalation_policies where customer_id = ${customerId} limit 2`
+  return first && !second ? first.id : null
+}

@@ -1,10 +1,12 @@
 /** Reads monitors for evaluation and saves the outcomes. Their state rows stay locked until the commit. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import { isPaused } from '../../core/evaluation/evaluate.ts'
 import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
 import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
+import type { Trials } from '../../core/fleet/trial-states.ts'
 import type { FailingLocations } from '../../core/monitors/failing-locations.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -29,6 +31,9 @@ export type ClaimedMonitor = Pick<
   Pick<TestPlan, 'kind' | 'target'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState; failing_locations: FailingLocations | null }> & {
     system_name: string | null
+    /** As its last assignment found them. */
+    joined: Record<string, number>
+    trials: Trials
     target_domain: string
     /** The port of the tested service. Null for monitors that send a message. */
     port: number | null
@@ -66,7 +71,7 @@ export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Pr
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.generation, m.target_generation, s.state,
       s.decision, s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms,
-      ${systemName(sql)} as system_name, s.failing_locations, m.created_at,
+      ${systemName(sql)} as system_name, s.failing_locations, m.created_at, m.joined, m.trials,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,

@@ -3,9 +3,8 @@
  * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
  */
 
-import { dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
-import { setupOf } from '../../../common/monitor-types/kinds.ts'
+import { sendsMail, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
@@ -13,6 +12,7 @@ import { type FailedTestContext, probeRecordOf } from '../../core/evaluation/sel
 import { readSteps } from '../../core/evaluation/self-checks/table.ts'
 import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
+import { isRefusal } from '../../core/fleet/trial-states.ts'
 import { monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection, runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
@@ -20,9 +20,8 @@ import type { ClaimedMonitor } from './evaluation.ts'
 import { type LocationRow, loadLocations, loadPools } from './locations.ts'
 import { readOtherTests } from './self-checks.ts'
 import { loadPasses, loadTests, type TestRow } from './tests.ts'
-import { readUnanswered } from './unanswered.ts'
 
-type Options = { withoutReferences?: boolean; returnDomains?: readonly string[]; testsSinceMs?: number }
+type Options = { withoutReferences?: boolean; testsSinceMs?: number }
 
 export type WithEvidence = { monitor: ClaimedMonitor; evidence: Evidence }
 
@@ -30,7 +29,7 @@ export type WithEvidence = { monitor: ClaimedMonitor; evidence: Evidence }
 export async function loadEvidence(
   sql: Sql,
   monitors: readonly ClaimedMonitor[],
-  { withoutReferences = false, returnDomains = [], testsSinceMs = Number.POSITIVE_INFINITY }: Options = {},
+  { withoutReferences = false, testsSinceMs = Number.POSITIVE_INFINITY }: Options = {},
 ): Promise<WithEvidence[]> {
   const [locationsOf, overdueOf, observing_since_ms] = await Promise.all([
     loadLocations(sql, monitors),
@@ -41,24 +40,11 @@ export async function loadEvidence(
   const sinceMsOf = ({ state, rules, now_ms, late_since_ms }: ClaimedMonitor) =>
     Math.min(testsSinceMs, testsNeededSinceMs(state, rules, now_ms), late_since_ms ?? testsSinceMs)
   const rowsOf = await loadTests(sql, locations, sinceMsOf)
-  const hasTimeout = (monitor: ClaimedMonitor) =>
-    locationsOf(monitor).some((location) => rowsOf(location).some(({ outcome }) => outcome === 'timeout'))
   const lastPassOf = (location: LocationRow) => rowsOf(location).find(({ outcome }) => isPass(outcome))
-  // After a change of the return address, it depends on the probe's own clock which of them a test used.
-  const mayBeUnanswered = (location: LocationRow) =>
-    (lastPassOf(location)?.started_ms ?? Number.NEGATIVE_INFINITY) < (location.address_since_ms ?? 0) + dayMs
-  const [otherTestsOf, unansweredList] = await Promise.all([
-    readOtherTests(
-      sql,
-      locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
-    ),
-    readUnanswered(
-      sql,
-      monitors.filter(hasTimeout).flatMap(locationsOf).filter(mayBeUnanswered),
-      returnDomains,
-    ),
-  ])
-  const unanswered = new Set(unansweredList)
+  const otherTestsOf = await readOtherTests(
+    sql,
+    locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
+  )
   const facts = new Map(
     locations.map((location) => {
       const { monitor, probe_id } = location
@@ -73,9 +59,17 @@ export async function loadEvidence(
   )
   const testsOf = (location: LocationRow) => facts.get(location) ?? []
   const needsPasses = (monitor: ClaimedMonitor) =>
-    locationsOf(monitor).some(
-      (one) => unanswered.has(one) || testsOf(one).some((test) => mayAbstain(test, one)),
+    locationsOf(monitor).some((one) => testsOf(one).some((test) => mayAbstain(test, one)))
+  const joinedMsOf = (location: LocationRow, olderMs?: number) => {
+    const passesMs = rowsOf(location).flatMap(({ outcome, started_ms }) =>
+      isPass(outcome) ? started_ms : [],
     )
+    return firstHoldingMs(location, [...passesMs, location.monitor.joined[location.probe_id], olderMs])
+  }
+  // Whether such a test was a trial depends on what came before it.
+  const mayBeTrial = (location: LocationRow) =>
+    (rowsOf(location).at(-1)?.started_ms ?? Number.POSITIVE_INFINITY) <
+    (joinedMsOf(location) ?? Number.POSITIVE_INFINITY)
   const needsPool = (monitor: ClaimedMonitor) => {
     const [first, ...others] = locationsOf(monitor)
     const isAloneAndRejected = first && others.length === 0 && testsOf(first)[0]?.outcome === 'blocked'
@@ -85,7 +79,8 @@ export async function loadEvidence(
   const [olderPassesOf, poolOf] = await Promise.all([
     loadPasses(
       sql,
-      [...withPasses].filter((location) => lastPassOf(location) === undefined),
+      locations.filter((one) => mayBeTrial(one) || (withPasses.has(one) && lastPassOf(one) === undefined)),
+      (location) => (lastPassOf(location) ? (rowsOf(location).at(-1)?.started_ms ?? null) : null),
     ),
     loadPools(sql, monitors.filter(needsPool), locationsOf),
   ])
@@ -98,15 +93,15 @@ export async function loadEvidence(
       .filter(({ probe_id }) => probe_id === location.probe_id)
       .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
     passed_ms: passedMsOf(location) ?? null,
-    ...(unanswered.has(location) && { unanswered: true }),
-    ...(location.address_since_ms !== null &&
-      setupOf(location.monitor.kind) === 'responder' && { answered_since_ms: location.address_since_ms }),
+    joined_ms: joinedMsOf(location, olderPassesOf(location)[0]?.started_ms),
+    ...(isRefusal(location.monitor.trials[location.probe_id]) && { is_refused: true }),
   })
   return monitors.map((monitor) => ({
     monitor,
     evidence: {
       locations: locationsOf(monitor).map(evidenceOf),
       ...(withoutReferences && { without_references: true }),
+      ...(setupOf(monitor.kind) === 'responder' && { has_responder: true }),
       pool: poolOf(monitor),
       observing_since_ms,
       late_since_ms: monitor.late_since_ms,
@@ -114,7 +109,19 @@ export async function loadEvidence(
   }))
 }
 
-function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | 'overdue' | 'passed_ms'> {
+/**
+ * The earliest of these passes that is from the probe's present host, and with its present return address.
+ */
+function firstHoldingMs(location: LocationRow, passesMs: (number | undefined)[]): number | null {
+  const { host_since_ms, address_since_ms, monitor } = location
+  const sinceMs = Math.max(host_since_ms ?? 0, (sendsMail(monitor.kind) && address_since_ms) || 0)
+  const holding = passesMs.flatMap((atMs) => (atMs !== undefined && atMs >= sinceMs ? atMs : []))
+  return holding.length === 0 ? null : Math.min(...holding)
+}
+
+function factsOfProbe(
+  location: LocationRow,
+): Omit<LocationEvidence, 'tests' | 'overdue' | 'passed_ms' | 'joined_ms'> {
   const { customer_id, region, asn, return_domain, relay, counts_by_customer: counts, rejected_by } = location
   return {
     probe_id: location.probe_id,
@@ -156,8 +163,9 @@ function factOf(row: TestRow, { record, monitor }: Omit<FailedTestContext, 'test
 
 /** Whether the test abstains, now or if no self-check ever passes. Only then does the last pass matter. */
 const mayAbstain = (test: TestFact, location: LocationRow): boolean => {
-  const { address_since_ms, rejected_by, contradicted, monitors_held } = location
-  const context = { address_since_ms, rejected_by, contradicted, monitors_held, passed_ms: null }
+  const { rejected_by, contradicted, monitors_held, monitor, probe_id } = location
+  const joined_ms = firstHoldingMs(location, [monitor.joined[probe_id]])
+  const context = { rejected_by, contradicted, monitors_held, joined_ms, passed_ms: null }
   return (
     Boolean(test.login_delay_s) || verdictOf(test, context, Number.POSITIVE_INFINITY).verdict === 'abstain'
   )

@@ -8,6 +8,7 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { addressSince } from '../fleet/joining.ts'
 import { fitnessColumns, isConnected, isDrained, isLost, relayOf } from '../fleet/probes.ts'
 import type { Tables } from '../tables.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
@@ -23,6 +24,7 @@ type ProbeRow = Pick<Tables['probes'], 'region' | 'asn' | 'contradicted' | 'reje
     connected_ms: number | null
     only_reconnected: boolean
     address_since_ms: number | null
+    host_since_ms: number | null
     now_ms: number
   }
 
@@ -43,7 +45,8 @@ export async function loadLocations(
   const probes = await sql<ProbeRow[]>`
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
       ${relayOf(sql)} as relay, ${isLost(sql)} as lost, p.connected_at as connected_ms,
-      p.return_address_since as address_since_ms, p.contradicted, p.rejected_by, p.counts_by_customer,
+      ${addressSince(sql, 'p')} as address_since_ms, p.host_since as host_since_ms,
+      p.contradicted, p.rejected_by, p.counts_by_customer,
       p.monitors_held, now() as now_ms, p.impairments_seen as seen, p.past_impairments as past,
       coalesce(p.health_at, 'epoch') as health_ms, jsonb_strip_nulls(jsonb_build_object(
         'inbox_ok', p.health->'inbox_ok', 'traffic', p.health->'traffic',
@@ -121,6 +124,8 @@ export async function loadPools(
   return (monitor) =>
     (monitors.includes(monitor) ? probes : [])
       .filter((probe) => !locationsOf(monitor).some(({ probe_id }) => probe_id === probe.probe_id))
+      // Only one that has joined can vote.
+      .toSorted((a, b) => Number(b.probe_id in monitor.joined) - Number(a.probe_id in monitor.joined))
       .slice(0, poolSizeMax)
       .filter((probe) => canRun(probe, monitor) === 'yes')
       .map(({ probe_id, region, asn, return_domain, relay }) => ({

@@ -152,14 +152,20 @@ function loadBacklogs(sql: Sql, locations: readonly LocationRow[]) {
   )
 }
 
-/** When each location's newest passing test of this target started. */
-export function loadPasses(sql: Sql, locations: readonly LocationRow[]) {
-  const passed = sql`${isCurrent(sql)} and ${isPassed(sql, 'r')}`
+/** When each location's newest passing test of this target started, of those before `beforeMsOf`. */
+export function loadPasses(
+  sql: Sql,
+  locations: readonly LocationRow[],
+  beforeMsOf: (location: LocationRow) => number | null,
+) {
+  const clockOffset = clockCorrection(sql, 'p')
+  const passed = sql`${isCurrent(sql)} and ${isPassed(sql, 'r')}
+    and r.started_at < coalesce(to_timestamp(w.before_ms / 1000) - ${clockOffset}, 'infinity')`
   return rowsFor(
     locations,
     () => sql<{ place: number; started_ms: number }[]>`
-      select w.place, pass.started_at + ${clockCorrection(sql, 'p')} as started_ms
-      from ${eachLocation(sql, locations)}
+      select w.place, pass.started_at + ${clockOffset} as started_ms
+      from ${eachLocation(sql, locations, { before_ms: ['float8', beforeMsOf] })}
       join probes p on p.id = w.probe_id
       cross join lateral ${newestResult(sql, locationOfRow(sql), passed)} pass`,
   )

@@ -1,16 +1,26 @@
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../core/fleet/succession.ts'
+import type { Trials } from '../../core/fleet/trial-states.ts'
+import { type Level, wantedLocations } from '../../core/monitors/settings/derive.ts'
+import type { Wish } from '../../core/monitors/settings/wish.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { isTroubled, levelOfMonitor } from '../monitors/derivation.ts'
 import { planColumns } from '../monitors/monitor-columns.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { isDisabled } from './impairments.ts'
 import { fitnessColumns, isConnected, isDrained, isLost, relayOf } from './probes.ts'
+import { fleetDigest, reviewDigest } from './reviews.ts'
 
-type DueMonitor = MonitorToAssign & { assign_at: number }
+export type DueMonitor = MonitorToAssign & {
+  assign_at: number
+  wish: Wish
+  level: Level
+  daily_budget: number | null
+}
 
 export const monitorsToAssign: DueRows = {
   queue: 'assign',
@@ -27,17 +37,19 @@ export const isWatched = (sql: Sql) => sql`exists (
   where s.customer_id = m.customer_id and s.monitor_id = m.id and s.decision <> 'pending' offset 0)`
 
 /** Locks the next monitors whose assignments are out of date. */
-export const claimMonitorsToAssign = (
+export async function claimMonitorsToAssign(
   sql: Sql,
   { inTurn }: Selection,
   limit: number,
-): Promise<MonitorToAssign[]> =>
-  inTurn(
-    (isDue) => sql<DueMonitor[]>`
-      select customer_id, generation, target_generation, vantages, quorum, daily_budget, assign_at,
-        ${isWatched(sql)} as is_watched,
+): Promise<DueMonitor[]> {
+  const rows = await inTurn(
+    (isDue) => sql<Omit<DueMonitor, 'wanted'>[]>`
+      select customer_id, generation, target_generation, vantages, quorum, daily_budget, assign_at, wish,
+        trials, ${isWatched(sql)} as is_watched, ${levelOfMonitor(sql)} as level,
         (select state->'stalled' from monitor_states s
           where s.customer_id = m.customer_id and s.monitor_id = m.id) as stalled,
+        (select ${isTroubled(sql)} from monitor_states s
+          where s.customer_id = m.customer_id and s.monitor_id = m.id) is true as is_troubled,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
         (select json_strip_nulls(to_json(plan))
@@ -46,22 +58,38 @@ export const claimMonitorsToAssign = (
       order by assign_at limit ${limit} for update skip locked`,
     (row) => row.assign_at,
   )
+  return rows.map((row) => ({ ...row, wanted: wantedLocations(row.wish, row) }))
+}
 
-/** `among` is the fingerprint of the candidate probes. */
+type Assigned = {
+  monitor_id: string
+  isShort: boolean
+  review_ms: number | null
+  trials: Trials
+  /** Null leaves them as they are. */
+  joined: Record<string, number> | null
+}
+
+/** `mark` and `fleet` are from `readCandidates`. The settings follow, because they depend on the probes. */
 export async function setAssigned(
   sql: Sql,
-  monitors: readonly { monitor_id: string; isShort: boolean; review_ms: number | null }[],
-  among: string,
+  monitors: readonly Assigned[],
+  { mark, fleet }: { mark: string; fleet: string },
 ): Promise<void> {
-  const rows = monitors.map(({ monitor_id, isShort, review_ms }) => ({
+  const rows = monitors.map(({ monitor_id, isShort, review_ms, trials, joined }) => ({
     monitor_id,
     is_short: isShort,
     review_ms,
+    trials,
+    joined,
   }))
   await sql`
     update monitors m
-    set assign_at = to_timestamp(r.review_ms / 1000), short_among = case when r.is_short then ${among} end
-    from jsonb_to_recordset(${sql.json(rows)}) as r (monitor_id uuid, is_short boolean, review_ms float8)
+    set assign_at = to_timestamp(r.review_ms / 1000), short_among = case when r.is_short then ${mark} end,
+      trials = r.trials, joined = coalesce(r.joined, m.joined), derive_at = least(m.derive_at, now()),
+      reviewed_for = ${reviewDigest(sql, sql`${fleet}::text`)}
+    from jsonb_to_recordset(${sql.json(rows)})
+      as r (monitor_id uuid, is_short boolean, review_ms float8, trials jsonb, joined jsonb)
     where m.id = any(${rows.map(({ monitor_id }) => monitor_id)}::uuid[]) and m.id = r.monitor_id`
 }
 
@@ -78,8 +106,9 @@ const fingerprintOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id
 
 export const readCandidates = async (sql: Sql) =>
   only(
-    await sql<{ probes: ProbeCandidate[]; mark: string }[]>`
-      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${fingerprintOf(sql)} as mark
+    await sql<{ probes: ProbeCandidate[]; mark: string; fleet: string }[]>`
+      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${fingerprintOf(sql)} as mark,
+        ${fleetDigest(sql)} as fleet
       from ${candidates(sql)}`,
   )
 
@@ -172,7 +201,7 @@ export async function reassignFromOfflineProbes(sql: Sql): Promise<number> {
         select m.id from monitors m
         where (m.customer_id, m.id) in (select customer_id, monitor_id from ${activeAssignments}
           and a.probe_id = ${id})
-          and m.deleted_at is null and m.assign_at is null and m.short_among is null
+          and m.deleted_at is null and (m.assign_at > now()) is not false and m.short_among is null
           and not array(${connectedProbes}) <@ array(
             select a.probe_id from ${activeAssignments} and a.customer_id = m.customer_id
               and a.monitor_id = m.id)
@@ -197,7 +226,7 @@ export async function reassignStalled(sql: Sql, changed: string[], stalled: stri
     update monitors set assign_at = now() where id = any(array(
       select id from monitors
       where id = any(${[...changed, ...stalled]}::uuid[])
-        and (id = any(${changed}::uuid[]) or assign_at is null and short_among is null)
+        and (id = any(${changed}::uuid[]) or short_among is null)
       for no key update skip locked))`
   return count
 }

@@ -1,6 +1,8 @@
 /** Drained probes, and the monitors that they test. */
+
 import type { DrainedMonitor } from '../../core/fleet/drain.ts'
 import type { Sql } from '../db/connection.ts'
+import { levelOfMonitor } from '../monitors/derivation.ts'
 import type { Tables } from '../tables.ts'
 import { isWatched } from './assignments.ts'
 import { isDrained } from './probes.ts'
@@ -27,6 +29,8 @@ export async function* readMonitorsOf(sql: Sql, probeIds: string[]): AsyncGenera
     const batch = all.slice(first, first + monitorsAtOnce)
     yield await sql<DrainedMonitorRow[]>`
       select m.id, m.customer_id, m.name, m.vantages, m.quorum, ${isWatched(sql)} as is_watched,
+        m.wish, ${levelOfMonitor(sql)} as level, m.daily_budget, m.counted_probes, m.locations, m.joined,
+        m.trials, not ${isWatched(sql)} as is_new,
         now() as now_ms, json_build_object('monitor_id', m.id, 'kind', m.kind, 'target', m.target,
           'period_s', m.period_s, 'timeout_s', m.timeout_s) as plan,
         (select coalesce(json_agg(json_build_object('probe_id', probe_id, 'phase_ms', phase_ms,

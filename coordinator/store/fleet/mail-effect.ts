@@ -2,8 +2,8 @@
 import type { MonitorGroup } from '../../core/fleet/quorum-loss.ts'
 import type { Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
-import { isUnanswered } from '../evaluation/unanswered.ts'
 import type { Tables } from '../tables.ts'
+import { mayIgnore } from './joining.ts'
 import { isInGroups } from './monitor-groups.ts'
 
 type AffectedMonitor = Pick<Tables['monitors'], 'id' | 'customer_id' | 'name'> & {
@@ -12,7 +12,6 @@ type AffectedMonitor = Pick<Tables['monitors'], 'id' | 'customer_id' | 'name'> &
 }
 
 type Change = {
-  probeId: string
   /** Null unless the probe gets another. */
   address: string | null
   losing: readonly MonitorGroup[]
@@ -21,15 +20,14 @@ type Change = {
 
 /** `monitors`: the requested page, and one more if there is a next page. */
 export async function readAffectedMonitors(sql: Sql, change: Change, paging: Paging) {
-  const { probeId, address, losing, namedDomains } = change
+  const { address, losing, namedDomains } = change
+  const needsUpdate = address === null ? sql`false` : mayIgnore(sql, sql`${address}::text`, namedDomains)
   return only(
     await sql<{ losing_quorum: number; needing_update: number; monitors: AffectedMonitor[] }[]>`
       with effects as materialized (
         select m.id, m.customer_id, m.name, m.loses_quorum,
-          ${address === null ? sql`false` : isUnanswered(sql, namedDomains)} as needs_update
-        from (select *, ${isInGroups(sql, losing)} as loses_quorum from monitors where deleted_at is null) m,
-          (select ${probeId}::uuid as id, ${address}::text as return_address,
-            now() as return_address_since) p)
+          ${needsUpdate} as needs_update
+        from (select *, ${isInGroups(sql, losing)} as loses_quorum from monitors where deleted_at is null) m)
       select count(*) filter (where loses_quorum)::int as losing_quorum,
         count(*) filter (where needs_update)::int as needing_update,
         (select coalesce(json_agg(page order by id desc), '[]') from (

@@ -6,11 +6,11 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { isIgnoredNewcomer } from '../evaluation/unanswered.ts'
 import { inWeeksSince, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
+import { isIgnoredNewcomer } from './joining.ts'
 
 /** How many of a probe's newest failures are read: enough for `failsWidely` in core/evaluation/verdict.ts. */
 const failuresMax = 100

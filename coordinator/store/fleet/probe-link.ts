@@ -8,7 +8,7 @@ import type { Part, Sql, SqlPool } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { ofTarget, planColumns } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
-import { keptAddressWith, relayOf } from './probes.ts'
+import { relayOf } from './probes.ts'
 
 export type LinkedProbe = Pick<Tables['probes'], 'id' | 'name' | 'region'> &
   Narrowed<Tables['probes'], { public_key: string; key_id: string; return_address: string }>
@@ -44,7 +44,7 @@ export async function saveEnrolment(
       version = ${probe.version}, needs_new_token = false, enrolment_refusal = null,
       return_address_since = case when return_address <> ${probe.returnAddress} then now()
         else return_address_since end,
-      kept_address = ${keptAddressWith(sql, probe.returnAddress)}, enrolled_at = coalesce(enrolled_at, now())
+      enrolled_at = coalesce(enrolled_at, now())
     where id = ${probe.id}`
 }
 

@@ -4,7 +4,6 @@ import type { MailSetting } from '../../../common/wire/probe-mail.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
-import { keptAddressWith } from './probes.ts'
 
 export type SealedLogin = Pick<Tables['probe_mail'], 'id' | 'key_id' | 'box'>
 export type ProbeMailRow = SealedLogin &
@@ -87,7 +86,7 @@ export async function saveReturnAddress(
   probeNowMs: number,
 ): Promise<void> {
   await sql`
-    update probes set return_address = ${address}, kept_address = ${keptAddressWith(sql, address)},
+    update probes set return_address = ${address},
       return_address_since = greatest(now(), to_timestamp(${probeNowMs}::float8 / 1000))
     where id = ${probeId}`
   await sql`delete from probe_certificates where probe_id = ${probeId}`

@@ -1,6 +1,6 @@
 /** Creates, lists and retires probes for the operator. Enrollment and sessions are in probe-link.ts. */
 
-import { isReturnAddress, noReturnDomain } from '../../../common/wire/abilities.ts'
+import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/monitors/quotas/probe-quota.ts'
@@ -52,10 +52,10 @@ export const returnAddressOf = (sql: Sql): Part =>
   sql`case when return_address not like ${`%.${noReturnDomain}`} then return_address end`
 
 /**
- * The `ProbeLoad` of `probes`, excluding the given monitors. Computed only for a probe that uses a
+ * The `ProbeLoad` of `probes`. Computed only for a probe that uses a
  * third-party account, because one with its own mail server may have a hundred thousand monitors.
  */
-const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassigned = false): Part => sql`
+const loadOf = (sql: Sql, withUnassigned = false): Part => sql`
   case when probes.health#>>'{abilities,relay}' is not null
     or probes.health#>>'{inbox_source,kind}' = 'mailbox'
   then (
@@ -81,13 +81,12 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
           and deleted_at is null and pause is null and not exists (
           select from assignments a where a.customer_id = m.customer_id and a.monitor_id = m.id
             and withdrawn_at is null and last_slot is null)) planned
-      where plan->>'kind' in ${mailKindList(sql)}
-        and monitor_id <> all(${exceptMonitorIds}::uuid[])) tests)
+      where plan->>'kind' in ${mailKindList(sql)}) tests)
   end`
 
 /** The probes in service, with the accounts that they use. */
-export const listLoadedProbes = (sql: Sql, exceptMonitorIds: readonly string[] = []) =>
-  listProbeAccounts<Pick<LoadedProbe, 'load'>>(sql, sql`, ${loadOf(sql, exceptMonitorIds, true)} as load`)
+export const listLoadedProbes = (sql: Sql) =>
+  listProbeAccounts<Pick<LoadedProbe, 'load'>>(sql, sql`, ${loadOf(sql, true)} as load`)
 
 /** `more`: further columns, such as the load, which takes long to count. */
 export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) {
@@ -157,19 +156,11 @@ export async function setEnrolmentToken(sql: Sql, id: string, tokenHash: string)
 export async function forgetProbeKey(sql: Sql, id: string): Promise<void> {
   await sql`delete from probe_certificates where probe_id = ${id}`
   await sql`
-    update probes
-    set kept_address = return_address, kept_address_since = greatest(enrolled_at, return_address_since)
-    where id = ${id} and kept_address is null and return_address not like ${`%.${noReturnDomain}`}`
-  await sql`
     update probes set public_key = null, key_id = null, enrolled_at = null, session_id = null,
       coordinator_id = null, last_seen_at = null, connected_at = null, clock_rejected = false,
-      displaced_at = null, ran_twice_at = null, link_refusal = null
+      displaced_at = null, ran_twice_at = null, link_refusal = null, host_since = now()
     where id = ${id}`
 }
-
-/** The new value of `kept_address` when the probe takes this address. A placeholder is only a step. */
-export const keptAddressWith = (sql: Sql, address: string): Part =>
-  sql`case when ${!isReturnAddress(address)} or kept_address = ${address} then kept_address end`
 
 /** Retires the probe permanently, and marks its monitors for reassignment. */
 export async function retireProbe(sql: Sql, id: string): Promise<ProbeRow> {

@@ -1,4 +1,5 @@
 /** The reply history of monitors with follow-up tests. */
+import { overdueSMin } from '../../../common/follow-up.ts'
 import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
 import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -12,12 +13,17 @@ export async function readReplyHistories(
 ): Promise<(monitor: OfMonitor) => ReplyHistory> {
   const generation = sql`(select target_generation from monitors where id = w.monitor_id)`
   const passed = sql`${isPassed(sql, 'r')} and r.rtt_ms is not null and ${ofTarget(sql, sql`r`, generation)}`
-  const isOfBacklog = sql`case when r.outcome = 'slow' then (
+  const isOfIncident = sql`(
     select resolved_at is null or resolved_at > r.started_at from incidents
-    where customer_id = w.customer_id and monitor_id = w.monitor_id and opened_at <= r.started_at
-    order by opened_at desc limit 1) end`
-  const read = (count: number, where: Part, backlog: Part) => {
-    const columns = sql`id, started_at, outcome, rtt_ms, detail`
+    where customer_id = w.customer_id and monitor_id = w.monitor_id and since_at <= r.finished_at
+    order by opened_at desc limit 1)`
+  // A quick reply teaches nothing wrong, so its incident is not looked up.
+  const isHealthy = sql`case when r.rtt_ms < ${overdueSMin * 500} then true
+    else ${isOfIncident} is not true end`
+  const replyMs = sql`case when detail ? 'last_failed_attempt'
+    then least(rtt_ms, extract(epoch from returned_at - sent_at) * 1000) else rtt_ms end`
+  const read = (count: number, where: Part) => {
+    const columns = sql`id, started_at, sent_at, returned_at, rtt_ms, detail`
     const first = { order: sql`started_at desc, id desc`, count, columns }
     const newest = (weeks: Part) => sql`(
       select * from ${resultsOfMonitor(sql, monitorOfRow(sql), sql`${where} and ${weeks}`, first)} r
@@ -25,15 +31,15 @@ export async function readReplyHistories(
     return rowsFor(
       monitors,
       () => sql<{ place: number; reply: Reply }[]>`
-        select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', rtt_ms,
-          'is_of_backlog', ${backlog},
+        select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', ${replyMs},
+          'started_ms', extract(epoch from started_at) * 1000,
           'mailbox_wait_ms', detail->'mailbox_wait_ms', 'login_delay_s', detail->'login_delay_s')) as reply
         from ${monitorTable(sql, monitors)} cross join lateral ${latestWeeksFirst(sql, count, newest)} r`,
     )
   }
   const [scheduledOf, newestOf] = await Promise.all([
-    read(repliesRead.scheduled, sql`${passed} and r.cause = 'slot'`, sql`null`),
-    read(repliesRead.newest, passed, isOfBacklog),
+    read(repliesRead.scheduled, sql`${passed} and r.cause = 'slot' and ${isHealthy}`),
+    read(repliesRead.newest, passed),
   ])
   return (monitor) => ({
     scheduled: scheduledOf(monitor).map(({ reply }) => reply),

@@ -12,19 +12,14 @@ export async function countForwards(sql: Sql): Promise<number> {
 }
 
 /** Of all customers. Null if the mailbox has no known limit. */
-export async function readForwardLoad(
-  sql: Sql,
-  mailbox: ForwardMailbox | null,
-  exceptMonitorIds: readonly string[] = [],
-): Promise<ForwardLoad | null> {
+export async function readForwardLoad(sql: Sql, mailbox: ForwardMailbox | null): Promise<ForwardLoad | null> {
   const [quota] = forwardQuotasOf(mailbox)
   if (quota === undefined) return null
   const rows = await sql<Omit<ForwardLoad, 'quota'>[]>`
     select coalesce(sum(86400::float8 * vantages / period_s), 0) as per_day,
       coalesce(sum(vantages), 0)::int as per_round
     from monitors
-    where kind = 'forward' and deleted_at is null and pause is null
-      and id <> all(${exceptMonitorIds}::uuid[])`
+    where kind = 'forward' and deleted_at is null and pause is null`
   return { quota, ...only(rows) }
 }
 

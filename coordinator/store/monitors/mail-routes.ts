@@ -1,4 +1,5 @@
 /** Per-MX tests and the status of each route. They are never used to evaluate the monitor. */
+
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { greylistMemoryMs } from '../../core/evaluation/verdict.ts'
 import {
@@ -11,6 +12,7 @@ import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { isPassed } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
+import { requestDerivations } from './derivation.ts'
 
 export type RouteKey = MailRoute & Pick<Tables['routes'], 'customer_id' | 'monitor_id'>
 
@@ -74,14 +76,17 @@ export async function saveRoute(
   record: RouteRecord,
 ): Promise<void> {
   const { tested_ms, spoke_ms, passed_ms, failing_since_ms, test_id } = record
-  await sql`
+  const [saved] = await sql<{ is_new: boolean }[]>`
     insert into routes (customer_id, monitor_id, mx, family, tested_at, spoke_at, passed_at, failing_since,
       test_id)
     values (${customer_id}, ${monitor_id}, ${mx}, ${family}, ${tested_ms}, ${spoke_ms}, ${passed_ms},
       ${failing_since_ms}, ${test_id})
     on conflict (customer_id, monitor_id, mx, family) do update set tested_at = excluded.tested_at,
       spoke_at = excluded.spoke_at, passed_at = excluded.passed_at, failing_since = excluded.failing_since,
-      test_id = excluded.test_id`
+      test_id = excluded.test_id
+    returning xmax = 0 as is_new`
+  // The route shows the mailbox's provider, and its hourly check counts towards that provider's limit.
+  if (saved?.is_new) await requestDerivations(sql, [monitor_id])
 }
 
 /** By monitor, the routes that a recent route check has found. */

@@ -2,7 +2,9 @@
  * Schedules the work that follows changes to monitors, of which one transaction can have thousands. Ingestion
  * and evaluation block on a monitor's state row but not on its settings, so the state rows are updated last.
  */
+
 import type { Sql } from '../db/connection.ts'
+import { fleetDigest, reviewDigest } from '../fleet/reviews.ts'
 import type { MonitorKey } from './pauses.ts'
 
 /** Well below the rate of evaluation, so that no outage queues behind healthy monitors. */
@@ -34,7 +36,8 @@ export async function spreadAssignments(sql: Sql, monitors: readonly MonitorKey[
   const later = monitors.slice(assignedAtOnce)
   if (later.length === 0) return
   await sql`
-    update monitors m set assign_at = statement_timestamp()
+    update monitors m set reviewed_for = ${reviewDigest(sql, fleetDigest(sql))},
+      assign_at = statement_timestamp()
       + ceil(written.place::float8 / ${assignedAtOnce}) * ${assignEveryS} * interval '1 second'
     from unnest(${later.map((one) => one.customer_id)}::uuid[], ${later.map((one) => one.id)}::uuid[])
       with ordinality as written (customer_id, id, place)

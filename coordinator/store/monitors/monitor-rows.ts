@@ -5,10 +5,15 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import type { Labels } from '../../core/access/labels.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
+import type { Trial } from '../../core/fleet/trial-states.ts'
 import type { FailedAttempt } from '../../core/monitors/current-failure.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
+import type { Holder } from '../../core/monitors/quotas/allowances.ts'
 import type { RelayLoad } from '../../core/monitors/quotas/relay-cap.ts'
+import type { SettingWarning } from '../../core/monitors/setting-warnings.ts'
+import type { Level } from '../../core/monitors/settings/derive.ts'
+import type { Wish } from '../../core/monitors/settings/wish.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { asSignedFor } from '../access/signatures.ts'
 import { asCustomer, teamPolicyOf } from '../access/team.ts'
@@ -17,9 +22,11 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts
 import type { Narrowed } from '../db/narrowed.ts'
 import { readMonitors } from '../evaluation/evaluation.ts'
 import { loadEvidence, type WithEvidence } from '../evaluation/evidence.ts'
+import { trialsOf } from '../fleet/joining.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import type { Tables } from '../tables.ts'
 import { observedWarnings } from '../warnings/rows.ts'
+import { levelOfMonitor } from './derivation.ts'
 import { failedAttemptsOf } from './failed-attempts.ts'
 import { type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
@@ -55,6 +62,13 @@ export type MonitorRow = MonitorSettings &
     'decision' | 'decision_reason' | 'decision_since' | 'watched_since' | 'incident_id'
   > &
   Narrowed<Tables['monitors'], { pause: Pause | null }> & {
+    wish: Wish
+    level: Level
+    wanted_period_s: number | null
+    slowed_by: Holder | null
+    trials: Trial[]
+    /** Right after a request: what it has done to other monitors. */
+    sharing?: SettingWarning[]
     customer_name: string
     customer_labels: Labels
     /** Its customer's. Null unless it is a forward. */
@@ -116,17 +130,9 @@ export async function listMonitorsWorstFirst(
   return { rows, next }
 }
 
-/** The setting `return_domains`, on which the verdict of a new location depends. */
-type ReturnDomains = readonly string[]
-
 /** In the order of `ids`. Monitors that do not exist are omitted. */
-export async function findMonitors(
-  sql: Sql,
-  whose: Whose,
-  ids: string[],
-  returnDomains: ReturnDomains = [],
-): Promise<MonitorRow[]> {
-  return withLatestTests(sql, await findBareMonitors(sql, whose, ids), returnDomains)
+export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
+  return withLatestTests(sql, await findBareMonitors(sql, whose, ids))
 }
 
 export async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
@@ -138,13 +144,8 @@ export async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): P
   return rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0))
 }
 
-export async function findMonitor(
-  sql: Sql,
-  whose: Whose,
-  id: string,
-  returnDomains: ReturnDomains = [],
-): Promise<MonitorRow | undefined> {
-  return (await findMonitors(sql, whose, [id], returnDomains))[0]
+export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<MonitorRow | undefined> {
+  return (await findMonitors(sql, whose, [id]))[0]
 }
 
 export type BareMonitor = Omit<
@@ -158,6 +159,7 @@ const bareMonitors = (sql: Sql, whose: Whose) => sql`
     ${forwardTag(sql)} as forward_tag,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)},
+    m.wish, ${levelOfMonitor(sql)} as level, m.wanted_period_s, m.slowed_by, ${trialsOf(sql)} as trials,
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,
     case when s.decision = 'down'
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)
@@ -176,11 +178,7 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
   return row
 }
 
-export async function withLatestTests(
-  sql: Sql,
-  monitors: readonly BareMonitor[],
-  returnDomains: ReturnDomains = [],
-): Promise<MonitorRow[]> {
+export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const rows = await readLatestTests(sql, monitors)
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
@@ -189,7 +187,6 @@ export async function withLatestTests(
     monitors.filter(({ id }) =>
       byMonitor.get(id)?.some(({ outcome }) => outcome !== null && !isPass(outcome)),
     ),
-    returnDomains,
   )
   const maintenanceOf = await readMaintenanceOf(sql, monitors)
   const warnings = await observedWarnings(
@@ -228,12 +225,9 @@ export async function withLatestTests(
 async function readEvidenceOf(
   sql: Sql,
   monitors: readonly BareMonitor[],
-  returnDomains: ReturnDomains,
 ): Promise<Map<string, WithEvidence>> {
   if (monitors.length === 0) return new Map()
   const keys = monitors.map(({ customer_id, id }) => ({ customer_id, monitor_id: id }))
-  const loaded = await asCustomer(sql, '*', async () =>
-    loadEvidence(sql, await readMonitors(sql, keys), { returnDomains }),
-  )
+  const loaded = await asCustomer(sql, '*', async () => loadEvidence(sql, await readMonitors(sql, keys)))
   return new Map(loaded.map((one) => [one.monitor.monitor_id, one]))
 }

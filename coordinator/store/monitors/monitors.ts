@@ -6,6 +6,7 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { initialMonitorState } from '../../core/evaluation/evaluate.ts'
 import type { ConfirmationMode } from '../../core/evaluation/evidence.ts'
+import type { Wish } from '../../core/monitors/settings/wish.ts'
 import { setupMsMax } from '../../core/warnings/kinds/monitor/never-passed.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
@@ -15,6 +16,7 @@ import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import type { Tables } from '../tables.ts'
 import { scheduleReviews } from '../warnings/reviews.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
+import type { Basis } from './derivation.ts'
 import { kindsWith } from './mail-kinds.ts'
 import { identifierColumns, settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
@@ -22,11 +24,13 @@ import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
 
 /** Each setting has the column of its name. */
-type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings>
-type IdentifiedMonitor = StoredMonitor & MonitorIdentifiers & Pick<Tables['monitors'], 'team_policy_id'>
+export type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings> & { wish: Wish }
+type IdentifiedMonitor = StoredMonitor &
+  MonitorIdentifiers &
+  Pick<Tables['monitors'], 'team_policy_id' | 'overdue_s'>
 
 /** Adds the monitors with their states, and marks them to be assigned. */
-export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promise<void> {
+export async function insertMonitors(sql: Sql, monitors: (StoredMonitor & Partial<Basis>)[]): Promise<void> {
   if (monitors.length === 0) return
   const nowMs = await databaseNowMs(sql)
   const state = initialMonitorState(nowMs)
@@ -66,34 +70,30 @@ export async function lockMonitorForChange(
   id: string,
 ): Promise<IdentifiedMonitor | undefined> {
   const [monitor] = await sql<IdentifiedMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id
+    select m.id, m.customer_id, ${settingColumns(sql)}, m.wish, ${identifierColumns(sql)},
+      m.team_policy_id, m.overdue_s
     from monitors m
     where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
     for no key update`
   return monitor
 }
 
-/** Like `lockMonitorForChange`, for all of a customer's monitors. */
-export const lockMonitorsOfCustomer = (sql: Sql, customerId: string): Promise<StoredMonitor[]> =>
-  sql<StoredMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
-    where m.customer_id = ${customerId} and deleted_at is null
-    order by m.id for no key update`
-
 /**
  * Writes all settings. `reassign`: a setting that probes need has changed, so a new generation of assignments
  * is due. `moved`: the target has changed, so results for the old one are disregarded
- * (flow/monitors/target.ts).
+ * (flow/monitors/target.ts). `review`: it may want other probes than before.
  */
 export async function replaceMonitor(
   sql: Sql,
-  { id, customer_id, ...settings }: StoredMonitor,
-  { reassign, moved }: { reassign: boolean; moved: boolean },
+  { id, customer_id, overdue_s: _, ...settings }: StoredMonitor & Partial<Basis & { overdue_s: number }>,
+  { reassign, moved, review }: { reassign: boolean; moved: boolean; review: boolean },
 ): Promise<void> {
   await sql`
     update monitors set ${sql(settings)}
       ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
       ${moved ? sql`, target_generation = generation + 1, overdue_s = default` : sql``}
+      ${moved ? sql`, joined = '{}', trials = '{}'` : sql``}
+      ${review ? sql`, reviewed_for = ''` : sql``}
     where customer_id = ${customer_id} and id = ${id}`
   if (moved) {
     await leaveTarget(sql, { customer_id, monitor_id: id })
@@ -147,7 +147,7 @@ export async function assignedProbes(sql: Sql, customerId: string, monitorId: st
   return rows.map((row) => row.probe_id)
 }
 
-/** The names of the customer's monitors whose settings exceed what a service level allows. */
+/** The names of the customer's monitors with a set value beyond what a service level allows. */
 export async function monitorsBeyond(
   sql: Sql,
   customerId: string,
@@ -156,8 +156,10 @@ export async function monitorsBeyond(
   const rows = await sql<Pick<Tables['monitors'], 'name'>[]>`
     select name from monitors
     where customer_id = ${customerId} and deleted_at is null
-      and (period_s < ${granted.period_min_s} or open_period_s < ${granted.open_period_min_s}
-        or vantages > ${granted.vantages} or mode <> all(${granted.modes}::text[]))
+      and (wish ? 'period_s' and period_s < ${granted.period_min_s}
+        or wish ? 'open_period_s' and open_period_s < ${granted.open_period_min_s}
+        or wish ?| '{vantages,quorum}' and vantages > ${granted.vantages}
+        or wish ? 'mode' and mode <> all(${granted.modes}::text[]))
     order by name limit 20`
   return rows.map((row) => row.name)
 }

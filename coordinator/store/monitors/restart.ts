@@ -15,7 +15,8 @@ export type RestartedState = Pick<Tables['monitor_states'], 'customer_id' | 'mon
 export async function restartMonitors(sql: Sql, kind: Kind): Promise<RestartedState[]> {
   const monitors = sql`(select id from monitors where kind = ${kind} and deleted_at is null)`
   await sql`
-    update monitors set generation = generation + 1, target_generation = generation + 1, assign_at = now()
+    update monitors set generation = generation + 1, target_generation = generation + 1, assign_at = now(),
+      joined = '{}', trials = '{}'
     where id in ${monitors}`
   await sql`delete from probe_failures where monitor_id in ${monitors}`
   await sql`delete from overdues where monitor_id in ${monitors}`

@@ -10,22 +10,25 @@ import type { Part, Sql } from '../db/connection.ts'
 import { kindsWith, mailKindList } from './mail-kinds.ts'
 
 /** `accountKey` of core/monitors/quotas/providers.ts, for `monitors m`. */
-const accountKey = (sql: Sql): Part => sql`
+export const accountKeyOf = (sql: Sql): Part => sql`
   case when m.target->>'address' ilike '%.onmicrosoft.com'
       then lower(split_part(m.target->>'address', '@', 2))
     when strpos(m.target->>'address', '+') = 0 then lower(m.target->>'address')
     else lower(regexp_replace(m.target->>'address', '[+][^@]*@', '@')) end`
 
-const isSending = (sql: Sql): Part =>
+export const isSending = (sql: Sql): Part =>
   sql`m.kind in ${mailKindList(sql)} and m.deleted_at is null and m.pause is null`
+
+/** The MX host of each route of `monitors m`. */
+export const routeHosts = (sql: Sql): Part => sql`array(
+  select mx from routes r
+  where r.customer_id = m.customer_id and r.monitor_id = m.id
+    and r.tested_at > now() - ${routeGoneMs} * interval '1 millisecond')`
 
 async function readUses(sql: Sql, condition: Part): Promise<(Named & MailboxUse)[]> {
   type Row = Named & Pick<Traffic, 'kind' | 'period_s' | 'vantages'> & { target: TargetNames; mx: string[] }
   const rows = await sql<Row[]>`
-    select m.id, m.name, m.kind, m.period_s, m.vantages, m.target, array(
-      select mx from routes r
-      where r.customer_id = m.customer_id and r.monitor_id = m.id
-        and r.tested_at > now() - ${routeGoneMs} * interval '1 millisecond') as mx
+    select m.id, m.name, m.kind, m.period_s, m.vantages, m.target, ${routeHosts(sql)} as mx
     from monitors m
     where ${isSending(sql)} and ${condition}
     order by m.id`
@@ -45,7 +48,7 @@ export const findMailboxUse = async (
 
 /** The customer's monitors that use the quota with this key. */
 export const listAccountUses = (sql: Sql, customerId: string, key: string): Promise<(Named & MailboxUse)[]> =>
-  readUses(sql, sql`m.customer_id = ${customerId} and ${accountKey(sql)} = ${key}`)
+  readUses(sql, sql`m.customer_id = ${customerId} and ${accountKeyOf(sql)} = ${key}`)
 
 /** The customer's running monitors that send through its own server or service, apart from one. */
 export const listSendingUses = (sql: Sql, customerId: string, exceptId: string | null) => sql<SendingUse[]>`
@@ -65,7 +68,7 @@ export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[
     where ${isSending(sql)} group by d.name having d.name like '%.onmicrosoft.com' or ${isBusy}`
   if (domains.length === 0) return []
   const busy = await sql<{ key: string }[]>`
-    select key from monitors m, lateral (select ${accountKey(sql)} as key) account
+    select key from monitors m, lateral (select ${accountKeyOf(sql)} as key) account
     where ${isSending(sql)} and ${domain} in (select unnest(${domains.map(({ name }) => name)}::text[]))
     group by key
     having key like '%.onmicrosoft.com'
@@ -74,5 +77,5 @@ export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[
           m.target#>>'{submission,host}')) like any(${patterns}::text[])
         or m.id in (select monitor_id from routes where mx like any(${patterns}::text[])))`
   if (busy.length === 0) return []
-  return await readUses(sql, sql`${accountKey(sql)} = any(${busy.map(({ key }) => key)}::text[])`)
+  return await readUses(sql, sql`${accountKeyOf(sql)} = any(${busy.map(({ key }) => key)}::text[])`)
 }

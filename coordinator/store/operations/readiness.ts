@@ -12,13 +12,12 @@ import type { WarningPolicy } from '../../core/operations/readiness/severe-warni
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
-import { isUnanswered } from '../evaluation/unanswered.ts'
-import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { disabledReason } from '../notifications/destinations.ts'
 import { methodAnsweredAt } from '../notifications/sms-way.ts'
 
-const namedMax = 5
+export const namedMax = 5
 
 /** `total`: the number of rows without the limit. */
 const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, 'total'>> => ({
@@ -117,24 +116,6 @@ export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
       order by customer_id, address, id desc) t on t.customer_id = m.customer_id and t.address = m.address
     where m.kind = 'sms'
       and (t.arrived or ${methodAnsweredAt(sql, 'm')} > coalesce(t.created_at, '-infinity'))`
-}
-
-/** The round trips whose responder is not known to reply to one of these probes that tests them. */
-export async function nameUnansweredMonitors(
-  sql: Sql,
-  probeIds: readonly string[],
-  namedDomains: readonly string[],
-): Promise<Some<Named>> {
-  if (probeIds.length === 0) return { count: 0, first: [] }
-  const rows = await sql<(Named & { total: number })[]>`
-    select m.id, m.name, count(*) over ()::int as total from monitors m
-    where m.deleted_at is null and m.kind in ${kindsWith(sql, 'setup', 'responder')}
-      and not m.accept_echo and exists (
-      select from assignments a join probes p on p.id = a.probe_id
-      where a.customer_id = m.customer_id and a.monitor_id = m.id and a.probe_id = any(${probeIds}::uuid[])
-        and a.withdrawn_at is null and a.last_slot is null and ${isUnanswered(sql, namedDomains)})
-    order by m.id desc limit ${namedMax}`
-  return someOf(rows)
 }
 
 /** Names only the first few. */

@@ -6,7 +6,7 @@ import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { Leftovers } from '../customers/leftovers.tsx'
 import { countryOptions } from '../forms/countries.ts'
-import { Field, Switch } from '../forms/fields.tsx'
+import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { IdentifierFields } from '../forms/identifier-fields.tsx'
 import { Ask } from '../forms/layout.tsx'
@@ -38,13 +38,6 @@ export const customers: Collection<Customer> = {
     <>
       <Ask title="Who is it?">
         <CustomerFields />
-        {!isNew && (
-          <Switch
-            name="adjust_monitors"
-            label="Fit existing monitors to the service level"
-            hint="Changes their locations and intervals where the level asks for it. For up to 500 monitors"
-          />
-        )}
         <IdentifierFields />
       </Ask>
       <Ask title="Who gets the monthly report?" about="It is e-mailed on the first day of each month.">
@@ -65,10 +58,9 @@ export const customers: Collection<Customer> = {
     if (was === undefined || will === undefined || before.monitors === 0) return []
     const isLower =
       will.period_min_s > was.period_min_s || will.vantages < was.vantages || modeRank(will) < modeRank(was)
-    const isAdjusted = isLower && 'adjust_monitors' in after && after.adjust_monitors === true
     const limits = (level: ServiceLevel) => `${levelText(level)}, ${modeNames[level.mode]}`
     return [
-      ...(isAdjusted
+      ...(isLower
         ? [
             {
               what: 'Its monitors may alert later, because they are limited to',

@@ -6,6 +6,7 @@ import { Mark } from '../parts/mark.tsx'
 import { aboutProbes } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
+import { Effect } from './probes/drain.tsx'
 import { useLive } from './probes/live.ts'
 import { ProbePage } from './probes/probe-page.tsx'
 import { PublicUrlFirst } from './probes/public-url-first.tsx'
@@ -43,10 +44,8 @@ export const probes: Collection<Probe> = {
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
   DeleteWarning: ({ item }) => (
     <>
-      <p>
-        A retired probe can never reconnect. Its results are kept, and other probes take over its monitors.
-        With too few probes, outages cannot be confirmed.
-      </p>
+      <p>A retired probe can never reconnect. Its results are kept.</p>
+      <Effect probe={item} />
       <p>
         To move it to another host, use{' '}
         <strong>{useLive(item).state === 'lost' ? 'Replace host' : 'Re-enroll'}</strong> on its page instead.

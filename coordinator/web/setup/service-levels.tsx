@@ -30,7 +30,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
   path: 'service-levels',
   title: 'Service levels',
   one: 'service level',
-  about: 'Limits for a customer’s monitors. Changes apply to monitors that are added or edited afterwards.',
+  about: 'Limits for a customer’s monitors. Existing monitors follow a change.',
   owned: 'never',
   blank: () => ({
     vantages: 3,
@@ -53,9 +53,15 @@ export const serviceLevels: Collection<ServiceLevel> = {
       </Ask>
       <Ask title="How soon can they be alerted?">
         <Field name="period_min_s" hint="With 5 min, a location tests a monitor at most 288 times a day" />
-        <Field name="vantages" hint="The most that a monitor may use" />
+        <Field name="vantages" hint="A monitor uses this many, if there are enough probes" />
+        <Field
+          name="preset"
+          label="Default speed"
+          none="None"
+          hint="For monitors without a speed of their own. With none, they are Classic"
+        />
         <Folded title="How an outage is confirmed">
-          <Field name="quorum" hint="For new monitors. With 1, they start with one location" />
+          <Field name="quorum" hint="As far as there are locations. With 1, monitors use one location" />
           <Field
             name="mode"
             label="Fastest confirmation"

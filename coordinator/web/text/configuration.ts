@@ -3,6 +3,7 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
+import { choiceLabel, labelOf } from '../forms/labels.ts'
 import { modeHints, modeNames, targetName, tlsNote } from './kinds.ts'
 import { locationsNow } from './locations.ts'
 import { seconds, timeOf } from './time.ts'
@@ -20,6 +21,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     ...serviceFacts(monitor),
     ...mailboxFacts(monitor),
     ...outgoingFacts(monitor),
+    speedFact(monitor),
     intervalFact(monitor),
     ...(isService(kind) ? [] : [volumeFact(monitor)]),
     {
@@ -53,6 +55,15 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   ]
 }
 
+function speedFact({ preset, daily_budget, set_fields }: Monitor): Fact {
+  const set = set_fields.filter((name) => name !== 'preset').map((name) => labelOf(name).toLowerCase())
+  return {
+    term: 'Speed',
+    value: preset === null || daily_budget ? 'Standard' : choiceLabel(preset),
+    note: set.length === 0 ? 'all timings are automatic' : `set by hand: ${set.join(', ')}`,
+  }
+}
+
 const volumeText = ({ received, sent }: Monitor['messages_per_day']): string =>
   `${amount(received)} received, ${amount(sent)} sent`
 
@@ -67,18 +78,18 @@ const volumeFact = ({ messages_per_day, daily_budget }: Monitor): Fact => ({
 function followUpFact(monitor: Monitor): Fact {
   const term = 'Follow-up tests'
   const times = followUpTimes(monitor)
-  if (!monitor.follow_up) return { term, value: 'off (Classic)', note: null }
+  if (!monitor.follow_up) return { term, value: 'off', note: null }
   if (times === null)
     return {
       term,
-      value: 'on (Quick), but not sent',
+      value: 'on, but not sent',
       note: 'the timeout leaves no room for them at the usual reply time',
     }
   const fails = `without a reply to either, it fails after ${seconds(times.timeoutS)}`
   const caution = relayCaution(monitor)
   return {
     term,
-    value: `after ${seconds(times.sendS)} without a reply (Quick)`,
+    value: `after ${seconds(times.sendS)} without a reply`,
     note: caution === null ? `${fails}, unless greylisted` : `${fails}. ${caution}`,
   }
 }

@@ -38,6 +38,8 @@ const verdictReasons: Record<VerdictReason | 'retest_awaited', KindText> = {
   probe_unproven: 'the probe did not pass its self-check',
   probe_broken: 'the probe itself had a fault during the test',
   never_passed_greylisting: 'greylisted on first contact, which does not count',
+  not_joined: 'on trial, so its failure does not count',
+  on_trial: 'failed, but has never passed',
   responder_not_updated: 'no reply, but the responder or forward may not know this location yet',
   fails_widely: 'the probe fails for many domains that are up from other locations',
   sender_blocked: 'the server blocks this probe’s address',

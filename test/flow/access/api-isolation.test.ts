@@ -152,7 +152,9 @@ test('the same reads show each customer its own data', async () => {
       collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||
-      /\/(availability|certificate-changes|counts|history|preview|progress|report-records)$/.test(url)
+      /\/(availability|certificate-changes|counts|history|preview|progress|report-records|time-changes)$/.test(
+        url,
+      )
     )
       continue
     const answer = await other.ask('GET', url)

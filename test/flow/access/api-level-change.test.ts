@@ -1,7 +1,8 @@
-/** Changing a customer's service level, with and without `adjust_monitors`. */
+/** Changing a customer's service level. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { adjustableMonitorsMax } from '../../../coordinator/manage/monitors/adjust-monitors.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext, deriveNext } from '../../support/coordinator/queues.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 
 let api: TestApi
@@ -26,18 +27,18 @@ async function customerWith(level: string, monitor: object) {
   }
 }
 
-test('without the option, a lower level is refused and a higher one leaves monitors alone', async () => {
-  const acme = await customerWith('standard', imap)
+test('with adjust_monitors: false, a level is refused if it would change a set value', async () => {
+  const acme = await customerWith('standard', { ...imap, vantages: 2 })
   const { status, body } = await acme.change({ service_level: 'single', adjust_monitors: false })
   expect([status, body.detail]).toEqual([422, expect.stringContaining('adjust_monitors')])
-  expect((await acme.change({ service_level: 'premium' })).status).toBe(200)
-  expect(await acme.monitor()).toMatchObject({ vantages: 3, period_s: 300, mode: 'seed' })
+  expect((await acme.change({ service_level: 'premium', adjust_monitors: false })).status).toBe(200)
+  expect(await acme.monitor()).toMatchObject({ vantages: 2, period_s: 60 })
 })
 
 test.each([
   ['premium', imap, 'single', { vantages: 1, quorum: 1, mode: 'seed', period_s: 300, open_period_s: 300 }],
   ['single', roundTrip, 'standard', { vantages: 3, quorum: 2, mode: 'seed', period_s: 1200 }],
-  ['single', imap, 'premium', { vantages: 5, quorum: 2, mode: 'hedged', period_s: 60, open_period_s: 60 }],
+  ['single', imap, 'premium', { vantages: 5, quorum: 2, mode: 'seed', period_s: 60, open_period_s: 60 }],
   [
     'standard',
     { ...imap, vantages: 1, period_s: 900 },
@@ -52,7 +53,7 @@ test.each([
   ],
 ])('from %s, %j is adjusted to %s', async (from, monitor, service_level, expected) => {
   const acme = await customerWith(from, monitor)
-  expect((await acme.change({ service_level, adjust_monitors: true })).body).toMatchObject({ service_level })
+  expect((await acme.change({ service_level })).body).toMatchObject({ service_level })
   expect(await acme.monitor()).toMatchObject(expected)
   // An edit checks all of the monitor's settings against each other and the level.
   expect((await api.operator('PATCH', `/v1/monitors/${acme.monitorId}`, { name: 'N' })).status).toBe(200)
@@ -66,8 +67,15 @@ test('the monitor is reassigned, the audit log says what changed, and others are
   expect(row?.generation).toBe(2)
   expect(await acme.log()).toEqual(
     expect.arrayContaining([
-      expect.objectContaining({ detail: { service_level: 'standard', monitors_adjusted: 1 } }),
-      expect.objectContaining({ object: `monitor ${acme.monitorId}`, detail: { vantages: 3, quorum: 2 } }),
+      expect.objectContaining({ detail: { service_level: 'standard' } }),
+      expect.objectContaining({
+        object: `monitor ${acme.monitorId}`,
+        detail: {
+          vantages: 3,
+          quorum: 2,
+          time_to_alert: { before_s: 2460, after_s: 1660, reason: 'service_level' },
+        },
+      }),
     ]),
   )
   expect(await other.monitor()).toMatchObject({ vantages: 1 })
@@ -85,10 +93,12 @@ test('the option alone applies lowered limits, and no monitor is deleted to fit 
   expect(await other.monitor()).toMatchObject({ vantages: 5 })
 })
 
-test('a customer with too many monitors is refused, and nothing changes', async () => {
+test('beyond the first 500, the monitors follow in the background', async () => {
   const acme = await customerWith('single', roundTrip)
-  await copyMonitor(api.database.system, acme.monitorId, adjustableMonitorsMax)
-  const { status, body } = await acme.change({ service_level: 'standard', adjust_monitors: true })
-  expect([status, body.detail]).toEqual([409, expect.stringContaining('at most 500')])
-  expect([await acme.level(), (await acme.monitor()).vantages]).toEqual(['single', 1])
+  await copyMonitor(api.database.system, acme.monitorId, 500)
+  expect((await acme.change({ service_level: 'standard' })).status).toBe(200)
+  expect([await acme.level(), (await acme.monitor()).vantages]).toEqual(['standard', 1])
+  while (await assignNext(api.context)) {}
+  while (await deriveNext(api.context)) {}
+  expect((await acme.monitor()).vantages).toBe(3)
 })

@@ -375,6 +375,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/mail-systems',
       'POST /v1/maintenance-windows',
       'POST /v1/monitors',
+      'GET /v1/monitors/{id}/time-changes',
       'POST /v1/monitors/{id}/test',
       'POST /v1/monitors/preset',
       'POST /v1/monitors/preview',

@@ -173,34 +173,15 @@ test('an operator adds, changes and removes service levels', async () => {
   expect(names).toEqual(expect.arrayContaining(['single', 'standard', 'premium', 'gold']))
 })
 
-test('a customer moves to a lower service level only when its monitors fit', async () => {
+test('a customer moves to a lower service level, which limits the values that were set', async () => {
   const acme = await api.customer('Saving', 'premium')
-  const { body } = await acme.ask('POST', '/v1/monitors', {
-    name: 'Fast',
-    kind: 'roundtrip',
-    target: { address: 'a@x.example' },
-    period_s: 60,
-  })
-  const refused = await api.operator('PATCH', `/v1/customers/${acme.id}`, { service_level: 'standard' })
-  expect(refused).toMatchObject({
-    status: 422,
-    body: { code: 'SERVICE_LEVEL_EXCEEDED', errors: [{ field: 'service_level' }] },
-  })
-  await acme.ask('PATCH', `/v1/monitors/${body.id}`, { period_s: 600, vantages: 3, mode: 'seed' })
-  const stillFastWhileDown = await api.operator('PATCH', `/v1/customers/${acme.id}`, {
-    service_level: 'standard',
-  })
-  expect(stillFastWhileDown).toMatchObject({
-    status: 422,
-    body: { detail: expect.stringContaining('open_period_s') },
-  })
-  await acme.ask('PATCH', `/v1/monitors/${body.id}`, { open_period_s: 300 })
-  const moved = await api.operator('PATCH', `/v1/customers/${acme.id}`, {
-    service_level: 'standard',
-    name: 'Saved',
-  })
-  expect(moved.body).toMatchObject({ name: 'Saved', service_level: 'standard' })
+  const monitor = { name: 'Fast', kind: 'roundtrip', target: { address: 'a@x.example' }, period_s: 60 }
+  const { body } = await acme.ask('POST', '/v1/monitors', monitor)
+  const change = { service_level: 'standard', name: 'Saved' }
+  const moved = await api.operator('PATCH', `/v1/customers/${acme.id}`, change)
+  expect(moved.body).toMatchObject(change)
   expect((await acme.ask('GET', `/v1/customers/${acme.id}`)).body).toEqual(moved.body)
+  expect((await acme.ask('GET', `/v1/monitors/${body.id}`)).body).toMatchObject({ period_s: 300 })
 })
 
 test('every change is recorded in the audit log', async () => {

@@ -208,7 +208,10 @@ test('fields that 0.6 and 0.7 lacked get their defaults', async () => {
     {
       quorum: { votes: [{ region: 'eu', failing_since_ms: null }, { failing_since_ms: 1 }] },
       failing_locations: { lasting: [], regions: [] },
-      outcome: { created: [], details: [{ label: 'a' }, { label: 'b', coverage: { uses_sms: false } }] },
+      outcome: {
+        created: [],
+        details: [{ label: 'a' }, { label: 'b', coverage: { uses_sms: false, warnings: [] } }],
+      },
     },
   ])
 })

@@ -121,6 +121,7 @@ test.each([
   async (outcome, decision, sent) => {
     const monitor = await alone()
     await monitor.addProbe('sa')
+    await monitor.join('sa')
     await tell(monitor, 'eu', { outcome: 'ok', agoS: 400 })
     await tell(monitor, 'eu', { ...rejected, agoS: 200 })
     expect(await monitor.askedRegions()).toContain('sa')

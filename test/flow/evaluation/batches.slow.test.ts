@@ -106,7 +106,7 @@ describe('the rest of a batch goes on', () => {
       expect(await decisionsOf(monitors)).toEqual(['down', 'suspected'])
     })
     await locked.evaluate()
-    expect(await decisionsOf(monitors)).toEqual(['up', 'suspected'])
+    expect(await decisionsOf(monitors)).toEqual(['partial', 'suspected'])
   })
 
   test("if the database rejects one monitor's effects, and that one is postponed", async () => {

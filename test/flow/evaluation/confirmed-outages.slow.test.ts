@@ -96,6 +96,7 @@ test("locations that never reached a port are no evidence of each other's health
   const first = await WatchedMonitor.create(api, { settings: imapAt('acme') })
   const probes = regions.map((region) => first.probe(region))
   const second = await WatchedMonitor.create(api, { probes, settings: imapAt('bolt') })
+  await api.admin`update monitors set joined = '{}' where id = ${first.id}`
   for (const region of regions) {
     await first.report(region, outage(stopped).slice(1))
     await second.report(region, outage(refusedAt('bolt', '192.0.2.2')))

@@ -74,6 +74,7 @@ describe.each([
         overdue: [],
         passed_ms: null,
         address_since_ms: null,
+        joined_ms: expect.any(Number),
         contradicted: 0,
         monitors_held: eu.monitors_held,
       })

@@ -122,3 +122,15 @@ test('a changed MX record starts the round trips too', async () => {
   await report('new.customer.example')
   expect(await monitor.askedRegions()).toEqual(['eu'])
 })
+
+test('tests that pass by their retries after a stop of the server teach it no slower speed', async () => {
+  const monitor = await quick()
+  const retried = (agoS: number, tookS: number): ResultSpec => {
+    const started_at = monitor.startMs - agoS * 1000
+    const detail = { attempts: 5, last_failed_attempt: { outcome: 'unreachable', started_at } } as const
+    return { outcome: 'slow', cause: 'open', agoS, tookS, sent_at: started_at + (tookS - 1) * 1000, detail }
+  }
+  await monitor.report('eu', [retried(900, 170), retried(400, 200)])
+  await monitor.evaluate()
+  expect((await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.overdue_s).toBe(30)
+})

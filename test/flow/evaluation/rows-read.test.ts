@@ -1,12 +1,12 @@
 /** Statements that run for each batch of results or each timeout must not grow with the installation. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { ensureServiceLevels } from '../../../coordinator/api/access/presets.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
 import { markForEvaluation } from '../../../coordinator/store/evaluation/evaluation-queue.ts'
-import { readUnanswered } from '../../../coordinator/store/evaluation/unanswered.ts'
-import { nameUnansweredMonitors } from '../../../coordinator/store/operations/readiness.ts'
+import { listTrialGroups } from '../../../coordinator/store/fleet/joining.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { addLargeInstallation } from '../../support/samples/large-installation.ts'
 
@@ -57,12 +57,6 @@ test.each(['pass', 'failure'])(
   },
 )
 
-test('whether a responder replies to a location is found without reading other monitors', async () => {
-  const count = await rowsRead((sql) => readUnanswered(sql, [location], []))
-  expect(count).toBeLessThan(size.monitors / 5)
-})
-
-test('readiness asks that of all monitors with a few rows for each', async () => {
-  const count = await rowsRead((sql) => nameUnansweredMonitors(sql, [location.probe_id], []))
-  expect(count / size.monitors).toBeLessThan(30)
+test('readiness finds the trials without reading other monitors', async () => {
+  expect(await rowsRead((sql) => listTrialGroups(sql, 5))).toBeLessThan(size.monitors / 5)
 })

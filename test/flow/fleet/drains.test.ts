@@ -48,6 +48,7 @@ async function placed({ id } = monitor): Promise<string[]> {
 
 test('the preview changes nothing, and the drain moves the monitor as predicted', async () => {
   await monitor.addProbe('ap')
+  await monitor.join('ap')
   const effect = { moving: 1, staying: 0, losing_quorum: { count: 0, data: [], next_cursor: null } }
   expect(await preview('eu')).toMatchObject({ ...effect, probe: { drained_until: null } })
   expect(await placed()).toEqual(['eu', 'us'])
@@ -81,6 +82,7 @@ test('monitors with nowhere to go stay, and are listed page by page', async () =
 
 test('a second drain counts the monitors that are still on their way to its probe', async () => {
   await monitor.addProbe('ap')
+  await monitor.join('ap')
   await forgetHealth()
   await drain('eu')
   expect((await drain('ap')).losing_quorum.data).toMatchObject([{ id: monitor.id, locations: 1 }])
@@ -114,6 +116,7 @@ test('an outage alerts during a drain, and stays open when its monitor moves', a
   const id = await monitor.goDown()
   expect(await api.admin`select from pages where incident_id = ${id} and kind = 'down'`).toHaveLength(1)
   await monitor.addProbe('ap')
+  await monitor.join('ap')
   expect(await placed()).toEqual(['ap', 'us'])
   await api.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
   await monitor.evaluate()

@@ -1,13 +1,12 @@
-/** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { readUnanswered } from '../../../coordinator/store/evaluation/unanswered.ts'
+/** An installation with one location gains more: what counts meanwhile, and how they join. */
+
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { loadFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
-import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { saveReturnAddress } from '../../../coordinator/store/fleet/probe-mail.ts'
-import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
-import { placeholderAddress } from '../../../probe/link/identify.ts'
+import { readRollout } from '../../../coordinator/store/fleet/rollout.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
-import { assignNext } from '../../support/coordinator/queues.ts'
+import { assignNext, deriveNext } from '../../support/coordinator/queues.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
@@ -34,15 +33,17 @@ const shown = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}
 const steps = async () => (await api.operator('GET', '/v1/rollout')).body.data
 const take = async (step: string) =>
   (await api.operator('POST', `/v1/rollout/${step}`, { monitor_ids: [monitor.id] })).body.monitor_ids
-const assign = async () => {
-  while (await assignNext(monitor.context)) {}
+/** Lets placement and the settings follow. */
+async function settle() {
+  await reviewAssignments(monitor.context)
+  while ((await assignNext(monitor.context)) || (await deriveNext(monitor.context))) {}
 }
 
-test('lost messages of two new locations count only once the working one fails too', async () => {
+test('lost messages of locations that have not joined never count, also after they have', async () => {
   for (const region of ['us', 'ap']) await monitor.addProbe(region)
   await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { vantages: 3, quorum: 2, mode: 'fast' })
-  await assign()
-  await take('tests')
+  await settle()
+  await api.operator('POST', `/v1/monitors/${monitor.id}/test`, {})
   for (const region of ['us', 'ap'])
     await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
   await monitor.evaluate()
@@ -52,24 +53,11 @@ test('lost messages of two new locations count only once the working one fails t
   })
   expect(await loadFailures(monitor.sql, 3600_000)).toEqual([])
 
-  await monitor.report('eu', [lost(700)])
+  await api.operator('POST', `/v1/monitors/${monitor.id}/test`, {})
+  await monitor.report('us', [{ outcome: 'ok', agoS: 700, ...(await monitor.job('us')) }])
   await monitor.evaluate()
-  await monitor.report('us', [{ ...lost(650), ...(await monitor.job('us')) }])
-  await monitor.evaluate()
-  expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
-})
-
-test('timeouts at an ignored domain do not start to count when the probes move to a known one', async () => {
-  for (const region of ['us', 'ap']) await monitor.addProbe(region)
-  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { vantages: 3, quorum: 2, mode: 'fast' })
-  await assign()
-  await take('tests')
-  for (const region of ['us', 'ap']) {
-    await monitor.report(region, [{ ...lost(700), ...(await monitor.job(region)) }])
-    await saveReturnAddress(monitor.sql, monitor.probe(region).id, `rt@${region}.eu.probe.example`, 0)
-  }
-  await monitor.evaluate()
-  expect([(await shown()).decision, await monitor.incidents()]).toEqual(['up', []])
+  await monitor.reviewWarnings()
+  expect(await api.admin`select from missing_messages where status <> 'excluded'`).toHaveLength(0)
 })
 
 test('an incident stays open when its only location gets another return address', async () => {
@@ -90,153 +78,66 @@ test('the mail of a probe cannot be set before it has reported on it, and a cust
   expect((await (await api.customer('Other')).ask('GET', path)).status).toBe(403)
 })
 
-test('with accept_echo, addresses that the forward lacks are named and cannot outvote the one that it has', async () => {
-  for (const region of ['us', 'ap']) {
-    const { id } = await monitor.addProbe(region)
-    await api.admin`update probes set return_address = ${`rt@${region}.eu.probe.example`} where id = ${id}`
-  }
-  const change = { vantages: 3, quorum: 2, mode: 'fast', accept_echo: true }
-  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, change)
-  await assign()
-  await take('tests')
-  for (const region of ['us', 'ap'])
-    await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
-  await monitor.evaluate()
-  const { decision, verdicts, warnings } = await shown()
-  expect([decision, verdicts[1].return_address]).toEqual(['up', 'rt@eu.probe.example'])
-  expect(warnings).toMatchObject([
-    { text: expect.stringContaining('back to rt@ap.eu.probe.example, rt@us.eu.probe.example. Add') },
+/** Adds two probes to a monitor without set locations, which asks both for a trial. */
+async function addTwo(change: object = {}) {
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { set_fields: [], ...change })
+  for (const region of ['us', 'ap']) await monitor.addProbe(region)
+  await settle()
+}
+
+async function answer(region: string, result: Parameters<WatchedMonitor['result']>[0]) {
+  await monitor.report(region, [{ ...result, ...(await monitor.job(region)) }])
+  await settle()
+}
+
+test('with accept_echo, the addresses that the forward lacks are named', async () => {
+  await addTwo({ accept_echo: true })
+  for (const region of ['us', 'ap']) await answer(region, lost(100))
+  expect((await shown()).warnings).toMatchObject([
+    { text: expect.stringContaining('back to rt@ap.probe.example, rt@us.probe.example. Add') },
   ])
   expect(await steps()).toMatchObject([{ missing_domains: [], waiting_for: [{}, {}] }])
 })
 
-describe('the responder is known to reply to', () => {
-  const isKnown = async (region: string, named: string[] = []) => {
-    const key = { monitor_id: monitor.id, probe_id: monitor.probe(region).id }
-    return (await readUnanswered(monitor.sql, [key], named)).length === 0
-  }
-
-  test.each([
-    ['eu.probe.example', true],
-    ['Second.EU.probe.example', true],
-    ['neu.probe.example', false],
-  ])('a replacement at %s: %s', async (domain, expected) => {
-    const { id } = await monitor.addProbe('next')
-    await api.admin`update probes set return_address = ${`rt@${domain}`} where id = ${id}`
-    await api.admin`update probes set retired_at = now() - interval '1 day' where id <> ${id}`
-    expect(await isKnown('next')).toBe(expected)
-  })
-
-  test('a substitute that enrolled before the monitor existed', async () => {
-    const { id } = await monitor.addProbe('us')
-    await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
-    expect(await isKnown('us')).toBe(true)
-  })
-
-  /** A new host enrolls with a placeholder, and then takes the address of its central settings. */
-  async function replaceHost(region: string) {
-    const { id } = monitor.probe(region)
-    await forgetProbeKey(monitor.sql, id)
-    const returnAddress = placeholderAddress(id)
-    await saveEnrolment(monitor.sql, { id, x: id, kid: id, returnAddress, version: '1.0.0' })
-    await saveReturnAddress(monitor.sql, id, `rt@${region}.probe.example`, 0)
-  }
-
-  test.each([false, true])('a replaced host, also twice, with accept_echo %s', async (echo) => {
-    await api.admin`update monitors set accept_echo = ${echo}, created_at = now() - interval '1 day'`
-    await api.admin`update probes set enrolled_at = now() - interval '1 hour'`
-    await monitor.addProbe('us')
-    for (const region of ['eu', 'us', 'eu']) await replaceHost(region)
-    expect([await isKnown('eu'), await isKnown('us')]).toEqual([true, false])
-  })
-
-  test('a replaced host that predates the monitor, until it has used another address', async () => {
-    const { id } = await monitor.addProbe('us')
-    await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
-    await replaceHost('us')
-    expect(await isKnown('us')).toBe(true)
-    for (const to of ['rt@new.example', 'rt@us.probe.example'])
-      await saveReturnAddress(monitor.sql, id, to, 0)
-    expect(await isKnown('us')).toBe(false)
-  })
-
-  test("a replaced host, until only other locations get replies, as with the old host's MX", async () => {
-    await monitor.addProbe('us')
-    await take('tests')
-    await replaceHost('eu')
-    await api.admin`update probes set return_address_since = ${monitor.startMs - 1000_000},
-      kept_address_since = ${monitor.startMs - 2000_000} where id = ${monitor.probe('eu').id}`
-    await monitor.report('eu', [lost(700)])
-    expect(await isKnown('eu')).toBe(true)
-    await monitor.report('us', [{ outcome: 'ok', agoS: 50, ...(await monitor.job('us')) }])
-    expect(await isKnown('eu')).toBe(false)
-  })
-
-  test('a domain that was named before its first reply, but not one that was named later', async () => {
-    const name = (...return_domains: string[]) => api.operator('PATCH', '/v1/settings', { return_domains })
-    for (const region of ['us', 'ap']) await monitor.addProbe(region)
-    await api.admin`update monitor_states set watched_since = null`
-    expect((await name(' *.US.Probe.example. ')).body.return_domains).toEqual(['us.probe.example'])
-    expect((await name('example')).body.errors).toMatchObject([{ field: 'return_domains' }])
-    await api.admin`update monitor_states set watched_since = now()`
-    const named = (await name('us.probe.example', 'ap.probe.example')).body.return_domains
-    expect([await isKnown('us', named), await isKnown('ap', named)]).toEqual([true, false])
-    await name()
-  })
-
-  test('a domain that was configured in advance, until only other locations get replies', async () => {
-    await monitor.addProbe('us')
-    await take('tests')
-    await monitor.report('us', [{ ...lost(700), ...(await monitor.job('us')) }])
-    expect(await isKnown('us', ['probe.example'])).toBe(true)
-    await monitor.report('eu', [{ outcome: 'ok', agoS: 50, cause: 'open' }])
-    expect(await isKnown('us', ['probe.example'])).toBe(false)
-  })
-})
-
-test('the steps lead from updating the responder, via a test from each location, to a quorum with the same history', async () => {
-  expect(await steps()).toEqual([])
-  for (const region of ['us', 'ap']) await monitor.addProbe(region)
+test('each location that passes joins, and the list says what the others lack', async () => {
+  await addTwo()
   const missing_domains = ['ap.probe.example', 'us.probe.example']
-  expect(await steps()).toMatchObject([
-    { address: 'scout@customer.example', missing_domains, vantages: null },
-  ])
+  expect(await steps()).toMatchObject([{ address: 'scout@customer.example', missing_domains }])
   expect(await take('quorum')).toEqual([])
 
-  expect(await take('tests')).toEqual([monitor.id])
-  await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
-  await monitor.report('ap', [{ ...lost(600), ...(await monitor.job('ap')) }])
-  await monitor.evaluate()
+  await answer('ap', lost(100))
+  await answer('us', { outcome: 'ok', agoS: 20 })
   expect(await steps()).toMatchObject([
-    { missing_domains: ['ap.probe.example'], waiting_for: [{ last_outcome: 'timeout' }], vantages: null },
+    { missing_domains: ['ap.probe.example'], waiting_for: [{ last_outcome: 'timeout' }] },
   ])
-
-  await take('tests')
-  await monitor.report('ap', [{ outcome: 'ok', agoS: 10, ...(await monitor.job('ap')) }])
-  expect(await steps()).toMatchObject([{ missing_domains: [], waiting_for: [], vantages: 3 }])
-  expect(await take('quorum')).toEqual([monitor.id])
-  await assign()
-  await monitor.evaluate()
-  const { decision, quorum, verdicts } = await shown()
-  expect([decision, quorum, verdicts.map(({ region }: Json) => region)]).toEqual([
-    'up',
-    2,
-    ['ap', 'eu', 'us'],
-  ])
-  expect((await api.operator('GET', `/v1/monitors/${monitor.id}/results`)).body.data).toHaveLength(4)
+  expect(await shown()).toMatchObject({ vantages: 2, quorum: 2 })
+  expect([await take('quorum'), await take('tests')]).toEqual([[monitor.id], [monitor.id]])
+  await answer('ap', { outcome: 'ok', agoS: 10 })
+  const { quorum, verdicts } = await shown()
+  expect([quorum, verdicts.map(({ region }: Json) => region)]).toEqual([2, ['ap', 'eu', 'us']])
   expect([await steps(), await monitor.incidents()]).toEqual([[], []])
 })
 
-test.each([
-  ['in the same region', "region = 'eu'", 1],
-  ['without a return address', `health = '{"abilities": {"return_mail": false, "relay": null}}'`, 0],
-])('a probe %s does not enable a quorum', async (_, change, responders) => {
+test('a responder is expected to reply below a domain that was named before its first reply', async () => {
+  const name = (...return_domains: string[]) => api.operator('PATCH', '/v1/settings', { return_domains })
+  await addTwo()
+  await api.admin`update monitor_states set watched_since = null`
+  expect((await name(' *.US.Probe.example. ')).body.return_domains).toEqual(['us.probe.example'])
+  expect((await name('example')).body.errors).toMatchObject([{ field: 'return_domains' }])
+  await api.admin`update monitor_states set watched_since = now()`
+  const named = (await name('us.probe.example', 'ap.probe.example')).body.return_domains
+  const rows = await readRollout(monitor.sql, { limit: 1 }, named)
+  expect(rows).toMatchObject([{ missing_domains: ['ap.probe.example'] }])
+  await name()
+})
+
+test('a probe in the same region is only a spare', async () => {
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { set_fields: [] })
   const { id } = await monitor.addProbe('us')
-  await api.admin`update probes set ${api.admin.unsafe(change)} where id = ${id}`
-  expect(await steps()).toHaveLength(responders)
-  if ((await take('tests')).length > 0)
-    await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
-  expect([await steps(), await take('quorum')]).toEqual([[], []])
+  await api.admin`update probes set region = 'eu' where id = ${id}`
+  await settle()
+  await answer('us', { outcome: 'ok', agoS: 20 })
+  expect([await steps(), (await shown()).vantages]).toEqual([[], 1])
 })
 
 test("a probe's DKIM record is shown separately from the required ones, in strings that fit into DNS", async () => {

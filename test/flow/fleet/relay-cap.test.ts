@@ -75,9 +75,9 @@ test('saving a monitor that takes its customer past the cap warns, and so do the
   }
   expect(await save(60, { host: 'mx.acme.example' })).toEqual([])
   expect(await save(1200)).toEqual([])
-  const warning = { code: 'relay_cap', period_s: 2580, text: expect.stringMatching(/at most 6 .* need 16,/) }
+  const warning = { code: 'relay_cap', text: expect.stringMatching(/at most 6 .* take 384 messages a day/) }
   const preview = `/v1/monitors/preview?customer_id=${customer_id}&period_s=300&address=scout@acme.example`
-  expect((await api.operator('GET', preview)).body.warnings).toEqual([warning])
-  expect(await save(300)).toEqual([warning])
+  expect((await api.operator('GET', preview)).body.warnings).toMatchObject([warning])
+  expect(await save(300)).toMatchObject([warning])
   expect(await readinessItem()).toMatchObject({ status: 'warning' })
 })

@@ -103,7 +103,7 @@ test('the delays of a group end in one UP, or one every five minutes', async () 
   expect(await newsAfterDelayOf(others[2])).toMatch(/^UP 2 monitors/)
 })
 
-test('a late reply from the outage lengthens the short timeout, until two quick ones have followed', async () => {
+test('a late reply from the outage does not lengthen the short timeout', async () => {
   const { monitor, news } = await delayed()
   const overdueS = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.overdue_s
   const pass = async (outcome: 'ok' | 'slow', rtt_ms: number, inS: number) => {
@@ -115,11 +115,8 @@ test('a late reply from the outage lengthens the short timeout, until two quick 
   await pass('slow', 347_000, 0)
   await pass('ok', 1000, 10)
   expect(await news()).toMatch(/^UP /)
-  expect(await overdueS()).toBe(120)
-  await pass('ok', 1000, 20)
-  await monitor.evaluate()
   expect(await overdueS()).toBe(30)
   await pass('slow', 347_000, 30)
   await monitor.evaluate()
-  expect(await overdueS(), 'at other times, one late reply is chance').toBe(30)
+  expect(await overdueS(), 'one late reply is chance').toBe(30)
 })

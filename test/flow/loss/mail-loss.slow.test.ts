@@ -193,6 +193,7 @@ test('what a broken inbox missed does not count, even after its repair', async (
 
 test('a location that the responder does not know loses nothing', async () => {
   const { monitor, send, uptime } = await watch({ regions: ['eu', 'us'], settings: { quorum: 1 } })
+  await monitor.sql`update monitors set joined = '{}' where id = ${monitor.id}`
   for (const sign of everySecond) await send(sign, mx1, sign === 'x' ? 'us' : 'eu')
   expect(await uptime()).toMatchObject({ lost_messages: 0 })
   expect(await sentBy(monitor.customerId)).toEqual([])

@@ -61,11 +61,14 @@ test('the timing follows the budget through every edit, as previewed', async () 
   const edit = async (change: object) => (await ask('PATCH', `/v1/monitors/${body.id}`, change)).body
   expect(await edit({ preset: 'quick' })).toMatchObject(slowed)
   expect(await edit({ period_s: 600, open_period_s: 300 })).toMatchObject(slowed)
-  const raised = await ask('GET', `${preview}&monitor_id=${body.id}&period_s=14400&daily_budget=100`)
+  const raised = await ask(
+    'GET',
+    `${preview}&monitor_id=${body.id}&period_s=600&open_period_s=300&daily_budget=100`,
+  )
   expect(raised.body.settings.period_s).toBe(6660)
   expect(await edit({ daily_budget: 100 })).toMatchObject(raised.body.settings)
   expect((await edit({ daily_budget: 12 })).errors).toMatchObject([{ field: 'daily_budget' }])
-  expect(await edit({ daily_budget: null })).toMatchObject({ period_s: 1200, open_period_s: 300 })
+  expect(await edit({ daily_budget: null })).toMatchObject({ period_s: 600, open_period_s: 300 })
   const other = await ask('POST', '/v1/monitors', { ...outgoing, kind: 'roundtrip', daily_budget: 50 })
   expect(other.body.errors).toMatchObject([{ field: 'daily_budget' }])
 })

@@ -94,7 +94,7 @@ test('it says whether anybody is left to alert', async () => {
 
 test('settings that would be refused have no time, and another customer’s monitor is not found', async () => {
   const monitor = await addMonitor()
-  expect((await preview([monitor], { timeout_s: 5 }))[0].after.detection_bound_s).toBeNull()
+  expect((await preview([monitor], { timeout_s: 5, slow_s: 60 }))[0].after.detection_bound_s).toBeNull()
   const other = await api.customer('Other')
   expect((await other.ask('POST', '/v1/monitors/preview', { monitor_ids: [monitor.id] })).status).toBe(404)
 })

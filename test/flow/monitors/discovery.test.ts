@@ -128,7 +128,6 @@ test('an address as typed becomes monitors that can be created, and nobody else 
     { code: 'private_address', text: expect.stringContaining('(127.0.0.2)') },
     { code: 'no_return_mail' },
   ])
-  expect(proposals[3].monitor).toMatchObject({ mode: 'seed', retest_wait_s: 75 })
   expect(proposals[3].logins).toEqual([
     { field: 'target.auth', host: `mail.${domain}`, port: imap.port, verified: false },
   ])

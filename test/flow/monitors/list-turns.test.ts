@@ -41,7 +41,7 @@ async function stream(count: number): Promise<void> {
   const rows = await api.admin<{ id: string; customer_id: string }[]>`
     select id, customer_id from monitors limit ${count}`
   const events = rows.map((row) => ({ ...row, kind: 'monitor' as const }))
-  const { monitor: read } = liveReaders(createInstallation(api.context, testSetup()), api.context.settings)
+  const { monitor: read } = liveReaders(createInstallation(api.context, testSetup()))
   expect(await read(api.admin, null, events)).toHaveLength(count)
 }
 

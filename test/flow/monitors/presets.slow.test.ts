@@ -32,7 +32,7 @@ async function addRelay(relay: string, relay_per_hour: number): Promise<void> {
 test.each([
   ['by default', {}, { follow_up: false, period_s: 1200, overdue_s: null, detection_bound_s: 2460 }],
   ['Quick', quick, { follow_up: true, period_s: 300, timeout_s: 600, overdue_s: 30, detection_bound_s: 510 }],
-  ['Quick from two locations', { ...quick, vantages: 2 }, { period_s: 300, detection_bound_s: 390 }],
+  ['Quick from two locations', { ...quick, vantages: 2 }, { period_s: 600, detection_bound_s: 540 }],
   [
     'Quick from three',
     { ...quick, vantages: 3 },
@@ -82,32 +82,23 @@ test('Quick tests every five minutes over the probes that can send mail', async 
   expect(periodsS).toEqual([300, 300, 450, 900])
 })
 
-test('under a sending limit, Quick is never slower than at the usual interval, nor at the cost of a lone location', async () => {
-  await addRelay('smtp.gmail.com', 60)
-  await api.admin`update probes set last_seen_at = null`
-  const several = [1, 2].map((number) => roundTrip(`three${number}@acme.example`, { vantages: 3 }))
-  const monitors = [roundTrip('lone@acme.example'), ...several]
-  const { body } = await acme.ask('POST', '/v1/mail-systems', { name: 'Acme', ...quick, monitors })
-  const periodsS = Object.fromEntries(body.monitors.map(({ name, period_s }: Json) => [name, period_s]))
-  expect(periodsS).toEqual({
-    'lone@acme.example': 300,
-    'three1@acme.example': 1080,
-    'three2@acme.example': 1080,
-  })
-  expect(await create('three3@acme.example', { ...quick, vantages: 3 })).toMatchObject({ period_s: 1200 })
-})
-
 test('Quick stays within the service level', async () => {
   await api.admin`update service_levels set period_min_s = 900`
   expect(await create('scout@acme.example', quick)).toMatchObject({ period_s: 900 })
 })
 
-test("Quick uses what is left of a mailbox's quota, or the usual interval if too little is left", async () => {
+test('each new monitor of a mailbox gets an even share of its quota', async () => {
   const periods = []
   for (const tag of ['a', 'b', 'c']) periods.push((await create(`scout+${tag}@gmail.com`, quick)).period_s)
-  expect(periods).toEqual([300, 540, 1200])
-  expect(await create('a@acme.onmicrosoft.com', quick)).toMatchObject({ period_s: 960, warnings: [] })
-  expect(await create('b@acme.onmicrosoft.com', quick)).toMatchObject({ period_s: 1200 })
+  expect(periods).toEqual([300, 420, 600])
+  expect(await create('a@acme.onmicrosoft.com', quick)).toMatchObject({
+    period_s: 1200,
+    warnings: [{ code: 'slowed' }],
+  })
+  expect(await create('b@acme.onmicrosoft.com', quick)).toMatchObject({
+    period_s: 2400,
+    warnings: [{ code: 'slowed' }, { code: 'slows_others' }],
+  })
 })
 
 test("the monitors of a new mail system share the quota of the relay's account", async () => {
@@ -133,13 +124,13 @@ test("in bulk, monitors share the relay's cap evenly, and can switch back", asyn
     return [
       body.changed,
       ...new Set(
-        data.map(({ period_s, follow_up, warnings }: Json) => `${period_s} ${follow_up} ${warnings}`),
+        data.map(({ period_s, follow_up, warnings }: Json) => `${period_s} ${follow_up} ${warnings.length}`),
       ),
     ]
   }
-  expect(await apply('quick')).toEqual([9, '600 true '])
-  expect(await apply('quick')).toEqual([0, '600 true '])
-  expect(await apply('classic')).toEqual([9, '1200 false '])
+  expect(await apply('quick')).toEqual([9, '600 true 1'])
+  expect(await apply('quick')).toEqual([0, '600 true 1'])
+  expect(await apply('classic')).toEqual([9, '1200 false 0'])
 })
 
 test("a bulk switch that includes another customer's monitor is rejected, and changes nothing", async () => {
@@ -154,7 +145,7 @@ test("a bulk switch that includes another customer's monitor is rejected, and ch
   expect(await api.admin`select from monitors where follow_up`).toHaveLength(0)
 })
 
-test('an existing monitor keeps its timings, unless they are too short for follow-ups', async () => {
+test('an existing monitor keeps the timings that were set', async () => {
   const patient = await create('a@acme.example', { timeout_s: 1800, open_period_s: 600 })
   const hasty = await create('b@acme.example', { timeout_s: 60, slow_s: 20 })
   const switched = async ({ id }: Json) => (await acme.ask('PATCH', `/v1/monitors/${id}`, quick)).body
@@ -164,7 +155,7 @@ test('an existing monitor keeps its timings, unless they are too short for follo
     timeout_s: 1800,
     generation: 2,
   })
-  expect(await switched(hasty)).toMatchObject({ timeout_s: 600, slow_s: 120, detection_bound_s: 510 })
+  expect(await switched(hasty)).toMatchObject({ timeout_s: 60, slow_s: 20, period_s: 300 })
 })
 
 test('a monitor and its preview show the same maximum time to alert', async () => {

@@ -17,6 +17,7 @@ beforeAll(async () => {
   })
   api = await startTestApi({ setup: testSetup({ dnsServers: [dns.address] }) })
   acme = await api.customer('Acme')
+  await api.admin`update service_levels set period_min_s = 1`
 })
 afterAll(async () => {
   dns?.close()
@@ -35,7 +36,8 @@ const twoWay = 'kind=mailbox&mailbox_host=imap.gmail.com&submission_host=smtp.gm
 test.each([
   ['address=a@own.example&period_s=60', 4320, 4320, []],
   ['address=a@&period_s=1200', 216, 216, []],
-  ['address=A@Contoso.OnMicrosoft.com', 216, 216, [2880]],
+  ['address=A@Contoso.OnMicrosoft.com', 87, 87, [null]],
+  ['address=a@contoso.onmicrosoft.com&period_s=1200', 216, 216, [2880]],
   ['address=a@contoso.onmicrosoft.com&period_s=2880', 90, 90, []],
   ['address=a@contoso.onmicrosoft.com&kind=mailbox', 216, 0, []],
   ['address=a@contoso.onmicrosoft.com&kind=smtp', 0, 0, []],
@@ -55,9 +57,11 @@ test.each([
 })
 
 test('the addresses of one onmicrosoft.com organization share its limit', async () => {
-  const first = await create('a@fabrikam.onmicrosoft.com')
+  const first = await create('a@fabrikam.onmicrosoft.com', { period_s: 1200 })
   expect(first.messages_per_day).toEqual({ received: 216, sent: 216 })
-  expect(first.warnings).toEqual((await preview(`address=${first.name}&monitor_id=${first.id}`)).warnings)
+  expect(first.warnings).toEqual(
+    (await preview(`address=${first.name}&monitor_id=${first.id}&period_s=1200`)).warnings,
+  )
   expect(await limits()).toMatchObject({
     status: 'warning',
     steps: [{ text: expect.stringContaining('send 216 a day. An interval of 48 min or longer fits.') }],
@@ -65,7 +69,7 @@ test('the addresses of one onmicrosoft.com organization share its limit', async 
   expect((await acme.ask('PATCH', `/v1/monitors/${first.id}`, { period_s: 3600 })).body.warnings).toEqual([])
   expect(await limits()).toMatchObject({ status: 'ok', suggestion: false })
   expect((await preview('address=b@fabrikam.onmicrosoft.com&period_s=3600')).warnings).toMatchObject([
-    { text: expect.stringContaining('144 a day, 72 of them for other monitors'), period_s: 14_400 },
+    { text: expect.stringContaining('144 messages a day, 72 of them for other monitors'), period_s: 14_400 },
   ])
   const second = await create('b@fabrikam.onmicrosoft.com', { period_s: 3600 })
   expect((await limits()).status).toBe('warning')
@@ -124,7 +128,7 @@ test("a relay's load is shown, and the monitor that would exceed its limit gets 
   }
   await api.admin`
     update probes set health = ${api.admin.json(health)}, return_address = 'rt@gmail.com' where id = ${probe.id}`
-  const monitor = await create('scout@own.example')
+  const monitor = await create('scout@own.example', { period_s: 240 })
   await addAssignment(api.admin, monitor, probe.id)
   const runEvery = (period_s: number) =>
     api.admin`update assignments set plan = plan || ${api.admin.json({ period_s })} where probe_id = ${probe.id}`
@@ -135,7 +139,6 @@ test("a relay's load is shown, and the monitor that would exceed its limit gets 
   expect((await preview(query)).warnings).toMatchObject([{ code: 'probe_quota', period_s: 960 }])
   expect((await preview(`${query}&monitor_id=${monitor.id}`)).warnings).toEqual([])
   expect((await preview(`${query}&host=mx.own.example`)).warnings).toEqual([])
-  expect((await acme.ask('GET', `/v1/monitors/preview?${query}`)).body.warnings).toEqual([])
   await runEvery(120)
   expect((await shown()).warnings).toMatchObject([{ code: 'probe_quota', period_s: 240 }])
   expect(await limits()).toMatchObject({ status: 'warning', concerns: { first: [{ id: probe.id }] } })

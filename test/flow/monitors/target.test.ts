@@ -226,7 +226,7 @@ describe('a message that is deferred until the deadline', () => {
       'abstain',
       'up',
     ],
-    ['counts where it has re-enrolled with the same', 'rt@eu.probe.example', 'fail', 'suspected'],
+    ['is one on a new host with the same', 'rt@eu.probe.example', 'abstain', 'up'],
   ])('%s', async (_, returnAddress, verdict, decision) => {
     await passedDaysAgo(1)
     const { id } = monitor.probe('eu')

@@ -18,7 +18,7 @@ import {
 } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'
-import { addAssignment, addProbe } from '../../support/samples/records.ts'
+import { addProbe } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 const operatorPhone = '+61400000999'
@@ -72,6 +72,7 @@ test('a new installation becomes ready by following its checklist', async () => 
     name: 'Acme mail',
     kind: 'roundtrip',
     target,
+    escalation_policy_id: null,
   })
   expect(await open()).toEqual({ monitors: 'Without an escalation policy: Acme mail.' })
   await acme.ask('PATCH', `/v1/monitors/${monitor.id}`, { escalation_policy_id: policy.id })
@@ -136,38 +137,6 @@ test('a probe that goes offline has an item, however many others are connected',
       finding: expect.stringContaining('probe-af'),
     }),
   )
-})
-
-test('a probe outside the configured return domains is reported with the responders that predate it', async () => {
-  const probe = await addProbe(api.admin, 'sa')
-  const gamma = await api.customer('Gamma')
-  const { body: monitor } = await gamma.ask('POST', '/v1/monitors', {
-    name: 'Gamma mail',
-    kind: 'roundtrip',
-    target: { address: 'scout@gamma.example' },
-  })
-  await api.admin`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
-  await addAssignment(api.admin, monitor, probe.id)
-  const readItem = async () => {
-    const { items } = await readReadiness({
-      ...api.context,
-      database: api.database,
-      settings: testSettings(),
-      rootKey: 'x',
-      secretKeys: secretKeysOf('any key'),
-      setup: testSetup({ returnDomains: ['eu.probe.example', 'us.probe.example'] }),
-    })
-    return items.find((item) => item.id === 'return_domains')
-  }
-  // Its installation command had this probe's domain.
-  expect(await readItem()).toMatchObject({ status: 'ok' })
-
-  await api.admin`update probes set enrolled_at = now() where id = ${probe.id}`
-  expect(await readItem()).toMatchObject({
-    status: 'failing',
-    finding: expect.stringContaining('probe-sa (sa.probe.example)'),
-    concerns: { count: 1, first: [{ kind: 'monitor', id: monitor.id, name: 'Gamma mail' }] },
-  })
 })
 
 test('ten thousand monitors, each with its own policy and phone, produce one line', async () => {

@@ -116,6 +116,10 @@ export const addItemTo: Record<string, AddItem> = {
       on conflict (customer_id, monitor_id) do update set due_at = now()`
     return ofMonitor(monitor, 'Route check', name)
   },
+  async settings(sql, monitor, name) {
+    await sql`update monitors set derive_at = now() where id = ${monitor.id}`
+    return ofMonitor(monitor, 'Adjusting the settings', name, 'id')
+  },
   async pauses(sql, monitor, name) {
     const pause = sql.json({ since_ms: 0, by: 'Ann', with_customer: false })
     await sql`update monitors set pause = ${pause}, resume_at = now() where id = ${monitor.id}`

@@ -12,7 +12,7 @@ afterAll(() => host?.stop())
 /** `owners`: the customer of each of the servers s0, s1 and so on. */
 async function begin(owners: string[]) {
   const story = await Story.begin(host, ['eu', 'us'])
-  const timing = { vantages: 2, period_s: 60, retest_wait_s: 30 }
+  const timing = { vantages: 2, period_s: 60, retest_wait_s: 30, mode: 'hedged' }
   const monitors = owners.map((owner, index) => ({ owner, name: `s${index}` }))
   for (const [owner, own] of Map.groupBy(monitors, ({ owner }) => owner))
     await story.onboard(

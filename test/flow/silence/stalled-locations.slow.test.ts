@@ -53,37 +53,31 @@ test.each([
   },
 )
 
-test("in an outage the location stays, the spare's failures vote, and its pass completes the move", async () => {
+test('a spare that has passed while all was well takes over during an outage, and confirms it', async () => {
   const { story, eu, alerts, placed, fail } = await begin(1)
+  await story.pass(1)
   troubles['an expired password'](eu)
   fail(['acme'], stopped)
-  expect(toCustomers(await alerts(10))).toEqual(['acme DOWN'])
-  expect(await placed()).toBe('ap,eu')
-  story.serverOf('acme.example').isUp = true
-  expect(toCustomers(await alerts(12))).toEqual(['acme UP'])
+  expect(toCustomers(await alerts(14))).toEqual(['acme DOWN'])
   expect(await placed()).toBe('ap')
 })
 
-test("a spare behind the customer's firewall is tried every 15 minutes, and a repair ends that", async () => {
-  const { story, eu, spare, alerts, placed, testsAt } = await begin(2)
+test("a spare behind the customer's firewall is tried less and less often", async () => {
+  const { story, spare, alerts, placed, testsAt } = await begin(2)
   Object.assign(story.serverOf('acme.example'), { allows: ['eu', 'us'], failure: stopped })
-  troubles['an expired password'](eu)
-  await story.pass(10)
+  expect(await alerts(30)).toEqual([])
   const before = await testsAt(spare)
-  expect(toCustomers(await alerts(30))).toEqual([])
-  expect([await placed(), (await testsAt(spare)) - before]).toEqual(['eu,us', 2])
-  Object.assign(eu, { health: withRelay('smtp.provider.test'), ending: undefined })
-  await story.pass(10, 5)
-  const repaired = await testsAt(spare)
   await story.pass(30, 5)
-  expect(await testsAt(spare)).toBe(repaired)
+  expect([await placed(), before, (await testsAt(spare)) - before]).toEqual(['eu,us', 5, 2])
 })
 
 test('a spare that shares the cause gets no trial', async () => {
   const { story, eu, spare, placed, testsAt } = await begin(1)
   for (const side of [eu, spare]) troubles['an expired password'](side)
+  await story.pass(4, 2)
+  const before = await testsAt(spare)
   await story.pass(20, 2)
-  expect([await placed(), await testsAt(spare)]).toEqual(['eu', 0])
+  expect([await placed(), await testsAt(spare)]).toEqual(['eu', before])
 })
 
 test('a relay that has lost its monitors is still tried, which shows its repair', async () => {

@@ -23,6 +23,9 @@ async function begin({ count = 1, regions = ['eu'], policy = {}, settings = {} }
     name: `Mail ${index}`,
     target: { host: 'mail.example' },
     vantages: regions.length,
+    // A step of this clock is too long to wait for a re-test.
+    retest_wait_s: 30,
+    ...(regions.length > 1 && { mode: 'hedged' }),
     ...settings,
   }))
   const onboarded = await story.onboard('Acme', monitors)

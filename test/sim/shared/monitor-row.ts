@@ -1,4 +1,5 @@
 /** One monitor at the coordinator: its results and assignments in memory, and the production decisions. */
+
 import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { Assignment, JobCause } from '../../../common/wire/assignment.ts'
 import type { Overdue, TestResult } from '../../../common/wire/results.ts'
@@ -24,6 +25,7 @@ import { isPass, type TestFact } from '../../../coordinator/core/evaluation/verd
 import { canRun } from '../../../coordinator/core/fleet/can-run.ts'
 import type { TrackRecord } from '../../../coordinator/core/fleet/handover.ts'
 import { succession } from '../../../coordinator/core/fleet/succession.ts'
+import { isRefusal, type Trials } from '../../../coordinator/core/fleet/trial-states.ts'
 import type { Events } from '../events.ts'
 import { ToldTests } from '../loaded-tests.ts'
 import { carryOut, type Notification } from '../notifications.ts'
@@ -55,6 +57,7 @@ export class MonitorRow {
   readonly #around: MonitorSurroundings
   readonly #epochMs: number
   readonly #known: Map<string, Known>
+  #trials: Trials = {}
   #awaiting: string[] = []
   #lateSinceMs: number | null = null
   #evaluateMs: number | null = null
@@ -103,12 +106,15 @@ export class MonitorRow {
     tests.add({ fact, own, toldMs: started_ms })
     const newest = isPass(outcome) ? 'passed_ms' : 'failed_ms'
     record[newest] = Math.max(record[newest], started_ms)
-    if (isPossibleFailure(outcome)) {
-      record.failures = { first_ms: record.failures?.first_ms ?? started_ms, last_ms: record.failed_ms }
-      if (isDelayedResult(finished_ms, nowMs))
-        this.#lateSinceMs = Math.min(this.#lateSinceMs ?? nowMs, started_ms)
+    const joins = isPass(outcome) && !record.joined_ms
+    if (joins) record.joined_ms = started_ms
+    if (!isPass(outcome)) {
+      record.failure = { outcome, reason_code: detail.reason_code ?? null }
+      if ((record.first_failed_ms ?? 0) <= record.passed_ms) record.first_failed_ms = started_ms
     }
-    if (isTrial) this.assignAt(nowMs)
+    if (isPossibleFailure(outcome) && isDelayedResult(finished_ms, nowMs))
+      this.#lateSinceMs = Math.min(this.#lateSinceMs ?? nowMs, started_ms)
+    if (isTrial || joins) this.assignAt(nowMs + 100)
     if (outcome !== 'ok' || !isSteadilyUp(this.state)) this.#evaluateAt(nowMs)
   }
 
@@ -145,13 +151,22 @@ export class MonitorRow {
       epoch_ms: this.#epochMs,
     }
     const wanted = { ...monitor.rules, ...generations, plan: monitor.plan, now_ms: nowMs, idle: false }
+    const is_troubled = state.incident !== null || state.suspicion !== null
     const records = new Map([...this.#known].map(([id, { record }]) => [id, record]))
-    const { given, ended, testsAtOnce, askedIds, review_ms } = succession(
-      { ...wanted, is_watched: state.watched, stalled: state.stalled ?? null },
+    const { given, ended, testsAtOnce, askedIds, trials, review_ms } = succession(
+      {
+        ...wanted,
+        wanted: monitor.rules.vantages,
+        is_troubled,
+        trials: this.#trials,
+        is_watched: state.watched,
+        stalled: state.stalled ?? null,
+      },
       this.held,
       rows.map((row) => row.candidate(nowMs)),
       state.watched ? records : undefined,
     )
+    this.#trials = trials
     this.seats = this.seats.map((seat) => ({ ...seat, ...ended.find(({ id }) => id === seat.id) }))
     for (const one of given)
       this.seats.push({
@@ -196,7 +211,7 @@ export class MonitorRow {
         note(() => `${monitor.id} ${said}`)
       }
     }
-    const keyOf = ({ stalled, decision }: MonitorState) => stalled && [decision, ...stalled].join()
+    const keyOf = ({ stalled }: MonitorState) => stalled?.join()
     if (keyOf(state) !== keyOf(before)) this.assignAt(events.nowMs)
     this.#evaluateMs = null
     if (wake_ms !== null) this.#evaluateAt(wake_ms)
@@ -218,6 +233,7 @@ export class MonitorRow {
       pool: rows.filter(isSpare).map(({ probe }) => ({ probe_id: probe.id, domain: probe.domain })),
       observing_since_ms: 0,
       late_since_ms: this.#lateSinceMs,
+      has_responder: true,
       without_references: !hasReference,
     }
   }
@@ -264,6 +280,8 @@ export class MonitorRow {
       slot_started_ms: seat === undefined ? null : slotStartedMs(seat, nowMs, 0),
       passed_ms: record.passed_ms || null,
       address_since_ms: null,
+      joined_ms: record.joined_ms ?? null,
+      ...(isRefusal(this.#trials[id]) && { is_refused: true }),
       contradicted: row.contradicted,
       rejected_by: row.rejectedBy,
       monitors_held: monitorsHeldBy(id),

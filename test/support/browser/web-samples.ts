@@ -26,6 +26,8 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   ...sampleRules,
   accept_echo: false,
   follow_up: false,
+  preset: 'classic',
+  set_fields: [],
   daily_budget: null,
   forward_address: null,
   overdue_s: null,

@@ -14,6 +14,7 @@ import { assignmentQueue } from '../../../coordinator/flow/fleet/assign.ts'
 import { rollupQueue, staleRollupQueue } from '../../../coordinator/flow/history/history.ts'
 import { diagnosisQueue } from '../../../coordinator/flow/incidents/review-diagnoses.ts'
 import { lossQueue } from '../../../coordinator/flow/loss/review.ts'
+import { settingsQueue } from '../../../coordinator/flow/monitors/follow-facts.ts'
 import { pauseQueue } from '../../../coordinator/flow/monitors/pause.ts'
 import { routeCheckQueue } from '../../../coordinator/flow/monitors/route-checks.ts'
 import { serverWindowQueue } from '../../../coordinator/flow/monitors/server-windows.ts'
@@ -64,6 +65,7 @@ export const nextOf =
   }
 
 export const assignNext = nextOf(assignmentQueue)
+export const deriveNext = nextOf(settingsQueue)
 export const evaluateNext = nextOf(evaluationQueue)
 export const reviewAlertsNext = nextOf((context) => alertingQueue(withHeavyWork(context)))
 export const evaluateNextReceipt = nextOf(receiptQueue)

@@ -49,7 +49,7 @@ const testsMax = 200
 export const evidenceOf = (
   probe: Probe,
   assignedMs: number,
-): Omit<LocationEvidence, 'domain' | 'lost' | 'contradicted' | 'monitors_held'> => ({
+): Omit<LocationEvidence, 'domain' | 'lost' | 'joined_ms' | 'contradicted' | 'monitors_held'> => ({
   probe_id: probe.region,
   region: probe.region,
   planned: probe.planned,

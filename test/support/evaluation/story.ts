@@ -46,6 +46,7 @@ export class Story {
   readonly changes: Change[] = []
   state: MonitorState
   readonly #setting: Required<Setting>
+  readonly #joinedMs = new Map<Probe, number>()
   readonly #probes: Probe[]
   /** By time, and then in the order in which they were planned. */
   readonly #events: { ms: number; run: () => void }[] = []
@@ -136,13 +137,14 @@ export class Story {
           lost: isLost(probe),
           ...this.#setting.contradicted(probe.region, this.second()),
           rejected_by: this.#setting.listed(probe.region, this.second()) ? 3 : 0,
-          ...(this.#setting.isNew(probe.region) && probe.passedMs === null && { unanswered: true as const }),
+          joined_ms: this.#setting.isNew(probe.region) ? (this.#joinedMs.get(probe) ?? null) : 0,
         })),
       pool: this.#probes
         .filter((probe) => !probe.planned && !isLost(probe) && !substitutes.includes(probe.region))
         .map((probe) => ({ probe_id: probe.region, domain: this.#setting.domainOf(probe.region) })),
       observing_since_ms: this.#observingSinceMs,
       late_since_ms: this.#lateSinceMs,
+      has_responder: true,
       without_references: this.#setting.withoutReferences,
     }
   }
@@ -309,6 +311,7 @@ export class Story {
   #finish(probe: Probe, test: Ended, fate: Fate): void {
     if (!this.#alive(probe)) return
     const passes = test.outcome === 'ok' || test.outcome === 'slow'
+    if (passes && !this.#joinedMs.has(probe)) this.#joinedMs.set(probe, test.started_ms)
     if (passes) probe.passedMs = Math.max(probe.passedMs ?? 0, test.started_ms)
     const next = goOn(probe, test, passes, this.rules)
     if (next !== null)

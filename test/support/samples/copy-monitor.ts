@@ -3,7 +3,9 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 
 /** Adds copies of a monitor and its state, without assignments. Their ids sort before every UUIDv7. */
 export async function copyMonitor(sql: Sql, id: string, count: number): Promise<void> {
-  const columns = sql.unsafe(['customer_id', 'epoch_at', ...settingNames].join(', '))
+  const columns = sql.unsafe(
+    ['customer_id', 'epoch_at', 'wish', 'joined', 'reviewed_for', ...settingNames].join(', '),
+  )
   await sql`
     with copies as (
       insert into monitors (id, assign_at, ${columns})

@@ -33,7 +33,7 @@ export const bareFacts: ReadinessFacts = {
   unwarned: { count: 0, first: [], is_chosen: true },
   root_key: 'ohZhHIXk1zH-bTPtwbNQorzHXuCckhArfJtNlxfGBuc',
   return_domains: [],
-  unanswered: { count: 0, first: [] },
+  trials: [],
   busy_mailboxes: [],
   loaded_probes: [],
   unusable_blocklists: [],

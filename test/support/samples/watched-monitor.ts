@@ -4,6 +4,7 @@
  * can be reported at once.
  */
 
+import { dayMs } from '../../../common/durations.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
@@ -13,6 +14,7 @@ import type { EscalationProgress } from '../../../coordinator/core/alerting/inpu
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { Rejection } from '../../../coordinator/core/ingest/admission.ts'
+import { derivedOf } from '../../../coordinator/core/monitors/settings/wish.ts'
 import { acknowledge } from '../../../coordinator/flow/alerting/acknowledge.ts'
 import { type DatabaseContext, inTransaction } from '../../../coordinator/flow/context.ts'
 import { ingestBatch, withClockKnown } from '../../../coordinator/flow/ingest/ingest.ts'
@@ -105,29 +107,28 @@ export class WatchedMonitor {
       where id = ${world.context.coordinatorId}`
     if (beside === undefined) await world.#onboard(steps, repeat)
     const { timeout_s, slow_s, retest_wait_s, hard_confirm_s, open_period_s, accept_echo } = testPlan()
+    const monitor: MonitorSettings = {
+      period_s: periodS,
+      timeout_s,
+      slow_s,
+      retest_wait_s,
+      hard_confirm_s,
+      open_period_s,
+      accept_echo,
+      name: 'Mail of Example',
+      kind: 'roundtrip',
+      target: world.#target,
+      vantages: regions.length,
+      quorum: Math.min(2, regions.length),
+      mode: 'seed',
+      follow_up: false,
+      daily_budget: null,
+      escalation_policy_id: world.policyId,
+      mail_system_id: null,
+      ...settings,
+    }
     await insertMonitors(world.sql, [
-      {
-        period_s: periodS,
-        timeout_s,
-        slow_s,
-        retest_wait_s,
-        hard_confirm_s,
-        open_period_s,
-        accept_echo,
-        id: world.id,
-        customer_id: world.customerId,
-        name: 'Mail of Example',
-        kind: 'roundtrip',
-        target: world.#target,
-        vantages: regions.length,
-        quorum: Math.min(2, regions.length),
-        mode: 'seed',
-        follow_up: false,
-        daily_budget: null,
-        escalation_policy_id: world.policyId,
-        mail_system_id: null,
-        ...settings,
-      },
+      { ...monitor, id: world.id, customer_id: world.customerId, wish: derivedOf(monitor) },
     ])
     await world.sql`update monitors set assign_at = null where id = ${world.id}`
     world.#target = settings.target ?? world.#target
@@ -137,6 +138,7 @@ export class WatchedMonitor {
     // The responder counts as installed after these probes enrolled.
     await world.sql`update monitors set created_at = clock_timestamp() where id = ${world.id}`
     if (watched) {
+      await world.join(...regions)
       const state: MonitorState = {
         ...initialMonitorState(Date.now()),
         decision: 'up',
@@ -155,6 +157,12 @@ export class WatchedMonitor {
     this.#probes.set(region, probe)
     await this.sql`update probes set health = '{"inbox_ok": true, "tests_running": 0}' where id = ${probe.id}`
     return probe
+  }
+
+  /** As if these probes had passed the monitor a day ago. */
+  async join(...regions: readonly string[]): Promise<void> {
+    const joined = Object.fromEntries(regions.map((region) => [this.probe(region).id, this.startMs - dayMs]))
+    await this.sql`update monitors set joined = joined || ${this.sql.json(joined)} where id = ${this.id}`
   }
 
   probe(region: string): KnownProbe {

@@ -110,6 +110,7 @@ const doubts: Record<Doubt, CauseCode> = {
   may_be_greylisted: 'deferred',
   unknown_to_responder: 'nothing',
   not_in_forward: 'nothing',
+  never_passed: 'no_connection',
 }
 
 const problems: { [Part in Problem['part']]: Problem & { part: Part } } = {

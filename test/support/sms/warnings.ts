@@ -248,6 +248,17 @@ const samples: Record<WarningKind, object[]> = {
       monitor_name: 'Mail',
     })),
   }),
+  sending_limit: found('sending_limit', {
+    slowing_limits: [
+      {
+        holder: { kind: 'probe_account' },
+        probe_name: 'eu-1',
+        monitors: 12,
+        period_s: 2400,
+        has_customers: true,
+      },
+    ],
+  }),
   sms_exceeded: [{ name: customer.name, service_level: 'basic', sms: 21, sms_per_day: 20, code: 'K7QX' }],
 }
 

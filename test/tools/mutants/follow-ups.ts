@@ -40,8 +40,8 @@ export const followUpMutants: Mutant[] = [
   {
     name: 'one-location-vouches-for-its-port',
     file: 'coordinator/core/evaluation/counting.ts',
-    find: 'passed_ms === null || newest === undefined',
-    replace: 'passed_ms === 1 || newest === undefined',
+    find: 'joined_ms === null || newest === undefined',
+    replace: 'joined_ms === 1 || newest === undefined',
     why: "A port that fails everywhere may be the probe's own firewall.",
     caughtBy: confirmed("locations that never reached a port are no evidence of each other's health"),
   },

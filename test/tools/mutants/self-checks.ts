@@ -177,14 +177,4 @@ export const selfCheckMutants: Mutant[] = [
     why: 'A location without usable results hands over to a spare, also if no fault is known.',
     caughtBy: moved('after a dead resolver, a monitor with 1 locations moves, and a later outage alerts'),
   },
-  {
-    name: 'spare-never-votes',
-    file: 'coordinator/core/fleet/succession.ts',
-    find: '[...holders, ...standIns]',
-    replace: 'holders',
-    why: "In an outage no spare can pass, so the spare's failures must count.",
-    caughtBy: moved(
-      "in an outage the location stays, the spare's failures vote, and its pass completes the move",
-    ),
-  },
 ]

@@ -137,8 +137,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'greylisting-of-a-new-sender-fails',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'passed_ms >= (address_since_ms ?? 0)',
-    replace: 'passed_ms >= Math.min(0, address_since_ms ?? 0)',
+    find: 'joined_ms !== null && joined_ms <= atMs',
+    replace: '(joined_ms ?? 0) <= atMs',
     why: 'A probe with another return address is another sender, which a server that greylists does not know.',
     caughtBy: {
       file: verdict,
@@ -188,8 +188,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'greylisting-memory-endless',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'passed_ms !== null && passed_ms >= atMs - greylistMemoryMs',
-    replace: 'passed_ms !== null && passed_ms >= atMs - Number.POSITIVE_INFINITY',
+    find: '>= atMs - greylistMemoryMs',
+    replace: '>= atMs - Number.POSITIVE_INFINITY',
     why: 'A sender that has not passed for 30 days may be greylisted again.',
     caughtBy: {
       file: verdict,

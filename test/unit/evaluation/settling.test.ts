@@ -49,6 +49,7 @@ const location = (region: string, tests: TestFact[]): LocationEvidence => ({
   connected_ms: null,
   passed_ms: at(-9999),
   address_since_ms: null,
+  joined_ms: 0,
 })
 const evidence = (locations: LocationEvidence[], late_since_ms: number | null = null): Evidence => ({
   locations,

@@ -25,7 +25,7 @@ const ended = (outcome: Outcome): TestFact => ({
 })
 const proven: LocationContext = {
   passed_ms: startedMs - dayMs,
-  address_since_ms: null,
+  joined_ms: 0,
   contradicted: 0,
   monitors_held: 1,
 }
@@ -106,7 +106,7 @@ describe('a verdict', () => {
     ['from an earlier return address was that of another sender', 1, 'abstain'],
   ])('a pass before a deferral: %s', (_, laterMs, verdict) => {
     const passed_ms = startedMs - dayMs
-    const context = { ...proven, passed_ms, address_since_ms: passed_ms + laterMs }
+    const context = { ...proven, passed_ms, joined_ms: laterMs === 0 ? passed_ms : null }
     expect(verdictOf(ended('deferred'), context, soon).verdict).toBe(verdict)
   })
 })

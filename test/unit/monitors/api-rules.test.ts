@@ -1,4 +1,5 @@
 /** The pure parts of the API: monitor validation, cursors and rate limits. */
+
 import { describe, expect, test } from 'vitest'
 import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 import { presetServiceLevels } from '../../../coordinator/api/access/presets.ts'
@@ -10,23 +11,34 @@ import {
 } from '../../../coordinator/api/cursor.ts'
 import { problemOf } from '../../../coordinator/api/problem.ts'
 import { TokenBuckets } from '../../../coordinator/api/rate-limit.ts'
-import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
+import {
+  type MonitorSettings,
+  needsReassignment,
+} from '../../../coordinator/contract/monitors/monitor-settings.ts'
+import { deriveSettings, modesGranted } from '../../../coordinator/core/monitors/settings/derive.ts'
 import {
   beyondLevel,
-  completeMonitor,
-  contradictions,
-  modesGranted,
-  needsReassignment,
+  contradictions as contradictionsAt,
+  describeMonitor,
+  type MonitorRequest,
 } from '../../../coordinator/manage/monitors/monitor-rules.ts'
 import { isDifferentTarget } from '../../../coordinator/manage/monitors/target-identity.ts'
+import type { ServiceLevel } from '../../../coordinator/store/access/service-levels.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
+
+function completeMonitor(request: MonitorRequest, level: ServiceLevel) {
+  const monitor = describeMonitor(request)
+  return { ...monitor, ...deriveSettings(monitor.wish, { ...monitor, level, locations: 0 }) }
+}
+const contradictions = (monitor: ReturnType<typeof completeMonitor>) =>
+  contradictionsAt(monitor, presetServiceLevels[2] ?? never())
 
 describe('defaults', () => {
   test.each(presetServiceLevels)('a monitor with only a target is valid under $name', (level) => {
     const monitor = completeMonitor(request, level)
     expect(contradictions(monitor)).toEqual([])
-    expect(beyondLevel(monitor, level)).toEqual([])
+    expect(beyondLevel(monitor.wish, level)).toEqual([])
     expect(monitor).toMatchObject({
       period_s: 1200,
       timeout_s: 600,
@@ -59,7 +71,7 @@ describe('defaults', () => {
       quorum: 1,
       mode: 'seed',
     })
-    expect(completeMonitor({ ...request, period_s: 60 }, settings)).toMatchObject({
+    expect(completeMonitor({ ...request, period_s: 60 }, { ...settings, period_min_s: 60 })).toMatchObject({
       period_s: 60,
       open_period_s: 60,
     })
@@ -71,7 +83,7 @@ describe('defaults', () => {
   ])('an open incident may be tested as often %s', (_, period_min_s, shortest_s) => {
     const level = { ...(presetServiceLevels[1] ?? never()), period_min_s }
     const monitor = (open_period_s: number) =>
-      completeMonitor({ ...request, period_s: 3600, open_period_s }, level)
+      completeMonitor({ ...request, period_s: 3600, open_period_s }, level).wish
     expect(beyondLevel(monitor(shortest_s), level)).toEqual([])
     expect(beyondLevel(monitor(shortest_s - 1), level)).toEqual([
       {
@@ -164,7 +176,7 @@ describe('another spelling of a target', () => {
 
 describe('a mailbox monitor', () => {
   const auth = { user: 'scout', secret: '0192f0c1-0000-7000-8000-000000000000' }
-  const monitorOf = (mailbox?: object): MonitorSettings => {
+  const monitorOf = (mailbox?: object) => {
     const target = { address: 'scout@x.example', ...(mailbox && { mailbox }) } as MonitorTarget
     return completeMonitor({ name: 'M', kind: 'mailbox', target }, presetServiceLevels[1] ?? never())
   }

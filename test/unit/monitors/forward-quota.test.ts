@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { forwardExcess, forwardQuotasOf } from '../../../coordinator/core/monitors/quotas/forward-quota.ts'
 import { mailboxUseOf } from '../../../coordinator/core/monitors/quotas/monitor-quota.ts'
-import { quickPeriodsS } from '../../../coordinator/core/monitors/quotas/quick-interval.ts'
 import { spareTests } from '../../../coordinator/core/monitors/quotas/spare-tests.ts'
 
 const [quota = expect.unreachable()] = forwardQuotasOf({
@@ -27,13 +26,7 @@ test('400 forwards from three locations are the most that Google takes', () => {
   expect(forwardQuotasOf({ address: 'forwards@operator.example', host: 'imap.operator.example' })).toEqual([])
 })
 
-test('Quick and the extra tests for lost mail stay within what is left', () => {
-  const forward_load = loadOf(1078, 1200)
-  const existing = { others: [], probes: [], relay_loads: [], later: { all: 0, of_customer: 0 } }
-  const candidates = [{ customer_id: 'c', use, is_relayed: false, able: 1 }]
-  expect([
-    quickPeriodsS(candidates, existing),
-    quickPeriodsS(candidates, { ...existing, forward_load }),
-  ]).toEqual([[300], [600]])
-  expect(spareTests(use, { ...existing, account_uses: [], forward_load }).per_day).toBe(4)
+test('the extra tests for lost mail stay within what is left', () => {
+  const shared = { probes: [], relay_loads: [], account_uses: [], forward_load: loadOf(1078, 1200) }
+  expect(spareTests(use, shared).per_day).toBe(4)
 })

@@ -1,6 +1,7 @@
 /** What the readiness list says about an installation, and that it is green only if nothing is missing. */
 
 import { describe, expect, it } from 'vitest'
+import type { TrialGroup } from '../../../coordinator/core/fleet/trial-states.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
 import type { ReadinessItem } from '../../../coordinator/core/operations/readiness/item.ts'
@@ -26,6 +27,16 @@ const statuses = (facts: ReadinessFacts) =>
   Object.fromEntries(
     evaluateReadiness(facts).items.flatMap(({ id, status }) => (status === 'ok' ? [] : [[id, status]])),
   )
+
+const trial: TrialGroup = {
+  probe_id: 'us',
+  probe_name: 'us-1',
+  return_address: 'rt@us.probe.example',
+  state: 'no_reply',
+  has_responder: true,
+  count: 7,
+  first: [{ id: readyFacts.probes[0]?.id ?? '', name: 'Acme' }],
+}
 
 describe('the readiness list', () => {
   it('is green if nothing is missing', () => {
@@ -247,11 +258,18 @@ describe('the readiness list', () => {
       'responders that do not know a probe outside the named domains',
       {
         return_domains: ['eu.probe.example'],
-        unanswered: { count: 7, first: [{ id: readyFacts.probes[0]?.id ?? '', name: 'Acme' }] },
+        trials: [trial],
       },
       'return_domains',
-      'failing',
-      'The domains for probes do not cover the return address of us-1 (us.probe.example).',
+      'warning',
+      'Some responders do not reply to us-1.',
+    ],
+    [
+      'a probe that a firewall keeps out',
+      { trials: [{ ...trial, state: 'unreachable' }] },
+      'new_locations',
+      'warning',
+      'Some monitors cannot be tested from us-1.',
     ],
     [
       'passwords whose key is lost',

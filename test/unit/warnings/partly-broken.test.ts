@@ -61,6 +61,7 @@ function location(region: string, test: Partial<TestFact>): LocationEvidence {
     connected_ms: 0,
     passed_ms: 0,
     address_since_ms: null,
+    joined_ms: 0,
     contradicted: 0,
     monitors_held: 10,
   }

@@ -13,21 +13,15 @@ export const forwardQuotasOf = (mailbox: { address: string; host: string } | nul
         ({ direction }) => direction === 'received',
       )
 
-/** The suggested interval is for the `added` monitor if any, or else for all of them. */
-export function forwardExcess(
-  load: ForwardLoad | null,
-  added?: { period_s: number; vantages: number },
-): Excess | undefined {
-  const more = added === undefined ? 0 : (dayS * added.vantages) / added.period_s
-  if (load === null || load.per_day + more <= load.quota.per_day) return undefined
+/** The suggested interval is for all of them. */
+export function forwardExcess(load: ForwardLoad | null): Excess | undefined {
+  if (load === null || load.per_day <= load.quota.per_day) return undefined
   const { quota, per_day, per_round } = load
-  const period_s = added
-    ? fittingPeriodS(quota, added.period_s, more, per_day)
-    : fittingPeriodS(quota, dayS, per_round, 0)
-  const demand = `${added ? 'would have' : 'has'} to receive ${count(per_day + more)} a day`
+  const period_s = fittingPeriodS(quota, dayS, per_round, 0)
   const remedy =
     period_s === null
-      ? 'It needs a provider with a higher limit, or longer intervals for the other forwards.'
-      : `An interval of ${interval(period_s)} or longer${added ? '' : ' for each forward'} fits.`
+      ? 'It needs a provider with a higher limit.'
+      : `An interval of ${interval(period_s)} or longer for each forward fits.`
+  const demand = `has to receive ${count(per_day)} a day`
   return { quota, period_s, text: `${quota.rule}, but the forward mailbox ${demand}. ${remedy}` }
 }

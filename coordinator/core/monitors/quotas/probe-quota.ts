@@ -57,34 +57,32 @@ const parts = [
   },
 ] as const
 
-/** The quotas of the probe's accounts, each with the messages a day that count against it. */
-export const probeLimits = (probe: LoadedProbe) =>
+/** The quotas of the probe's accounts. */
+export const probeQuotas = (probe: ProbeMail) =>
   parts.flatMap(({ part, direction, accountOf }) => {
     const account = accountOf(probe)
     const quotas = account === undefined ? [] : quotasOf(account).filter((one) => one.direction === direction)
-    return quotas.map((quota) => ({ part, quota, per_day: probe.load?.[part].per_day ?? 0 }))
+    return quotas.map((quota) => ({ part, quota }))
   })
 
-/** A monitor that is not part of the load yet, and the accounts that it would use. */
-export type Addition = { period_s: number } & Record<keyof ProbeLoad, boolean>
+/** Each with the messages a day that count against it. */
+export const probeLimits = (probe: LoadedProbe) =>
+  probeQuotas(probe).map(({ part, quota }) => ({ quota, per_day: probe.load?.[part].per_day ?? 0 }))
 
-/** The suggested interval is for the `added` monitor if any, or else for all of the probe's monitors. */
-export function probeExcesses(probe: LoadedProbe, added?: Addition): Excess[] {
+/** The suggested interval is for all of the probe's monitors. */
+export function probeExcesses(probe: LoadedProbe): Excess[] {
   return parts.flatMap(({ part, direction, accountOf, words, verb }) => {
     const account = accountOf(probe)
     const load = probe.load?.[part]
-    if (account === undefined || load === undefined || added?.[part] === false) return []
-    const more = added === undefined ? 0 : dayS / added.period_s
-    const quota = exceeded(quotasOf(account), direction, load.per_day + more)
+    if (account === undefined || load === undefined) return []
+    const quota = exceeded(quotasOf(account), direction, load.per_day)
     if (quota === undefined) return []
-    const period_s = added
-      ? fittingPeriodS(quota, added.period_s, more, load.per_day)
-      : fittingPeriodS(quota, dayS, load.monitors, 0)
-    const demand = `${added ? 'would have' : 'has'} to ${verb} ${count(load.per_day + more)} a day`
+    const period_s = fittingPeriodS(quota, dayS, load.monitors, 0)
+    const demand = `has to ${verb} ${count(load.per_day)} a day`
     const remedy =
       period_s === null
-        ? 'Use an account with a higher limit, or longer intervals for the other monitors.'
-        : `An interval of ${interval(period_s)} or longer${added ? '' : ' for each of its monitors'} fits.`
+        ? 'Use an account with a higher limit.'
+        : `An interval of ${interval(period_s)} or longer for each of its monitors fits.`
     return [
       { quota, period_s, text: `${quota.rule}, but the ${words} of ${probe.name} ${demand}. ${remedy}` },
     ]

@@ -17,14 +17,10 @@ export const capOf = ({ per_hour }: Pick<RelayLoad, 'per_hour'>): Quota => ({
   rule: `A probe relays at most ${count(per_hour)} test messages an hour for one customer`,
 })
 
-/** `periodS`: the interval of the monitor being checked. `isCounted`: `loads` already include it. */
-export function relayExcess(
-  loads: readonly RelayLoad[],
-  periodS: number,
-  { isCounted }: { isCounted: boolean },
-): Excess | undefined {
+/** `periodS`: the interval of the monitor being checked, which `loads` include. */
+export function relayExcess(loads: readonly RelayLoad[], periodS: number): Excess | undefined {
   const own = dayS / periodS
-  const othersOf = ({ per_day }: RelayLoad) => per_day - (isCounted ? own : 0)
+  const othersOf = ({ per_day }: RelayLoad) => per_day - own
   const [load] = loads.toSorted((a, b) => capOf(a).per_day - a.per_day - (capOf(b).per_day - b.per_day))
   if (load === undefined || Math.floor(othersOf(load) + own) <= capOf(load).per_day) return undefined
   const quota = capOf(load)

@@ -25,7 +25,7 @@ export type Traffic = {
 
 export const dayS = 86_400
 /** The rest is left for re-tests and confirmations. */
-const quotaShare = 0.9
+export const quotaShare = 0.9
 
 const leavesCustomer: Record<Arrival, boolean> = {
   inbox: true,

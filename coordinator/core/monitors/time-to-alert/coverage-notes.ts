@@ -34,10 +34,9 @@ function ofLocations(coverage: Coverage): string | null {
 function ofSpeed(coverage: Coverage): string | null {
   const { quick } = coverage
   if (quick === null) return null
-  const interval = quick.period_s ? `, and period_s: ${quick.period_s} if sending limits allow` : ''
   return (
     `takes up to ${boundText(coverage)} to alert. ` +
-    `With Quick's settings (follow_up: true${interval}), it would take up to ${boundText(quick)}.`
+    `With the preset Quick, it would take up to ${boundText(quick)}.`
   )
 }
 
@@ -45,11 +44,23 @@ function ofSpeed(coverage: Coverage): string | null {
 export function coverageNotes(monitors: readonly Coverage[], { namedMax = 5 } = {}): string[] {
   const hasOneCustomer = new Set(monitors.map(({ customer }) => customer)).size === 1
   const nameOf = ({ name, customer }: Coverage) => (hasOneCustomer ? `"${name}"` : `"${name}" of ${customer}`)
-  return [({ alerts }: Coverage) => ofAlerts[alerts], ofChannels, ofLocations, ofSpeed].flatMap((describe) =>
-    [...Map.groupBy(monitors, describe)].flatMap(([text, alike]) =>
-      text === null ? [] : `${subjectOf(alike.map(nameOf), namedMax)} ${text}`,
-    ),
+  const sentences = [({ alerts }: Coverage) => ofAlerts[alerts], ofChannels, ofLocations, ofSpeed].flatMap(
+    (describe) =>
+      [...Map.groupBy(monitors, describe)].flatMap(([text, alike]) =>
+        text === null ? [] : `${subjectOf(alike.map(nameOf), namedMax)} ${text}`,
+      ),
   )
+  const warned = monitors.flatMap((monitor) =>
+    monitor.warnings.map(({ text }) => ({ text, name: nameOf(monitor) })),
+  )
+  const warnings = [...Map.groupBy(warned, ({ text }) => text)].map(
+    ([text, alike]) =>
+      `${subjectOf(
+        alike.map(({ name }) => name),
+        namedMax,
+      )}: ${text}`,
+  )
+  return [...sentences, ...warnings]
 }
 
 function subjectOf(names: readonly string[], namedMax: number): string {

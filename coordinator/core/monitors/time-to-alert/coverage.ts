@@ -1,13 +1,13 @@
 /** What a monitor's saved settings provide: how soon it alerts, from where, and whether more than once. */
 
-import { followUpTimes } from '../../../../common/follow-up.ts'
-import { monitorTypes, sendsMail } from '../../../../common/monitor-types/kinds.ts'
 import type { TestPlan } from '../../../../common/wire/assignment.ts'
 import { independentCount } from '../../evaluation/failure-domain.ts'
 import { needsMailAccount } from '../../fleet/can-run.ts'
-import { chooseHolders, countAble, type HeldPhase, type ProbeCandidate } from '../../fleet/succession.ts'
+import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../../fleet/succession.ts'
 import type { ChannelKind } from '../../notifications/channels.ts'
-import { quickPeriodS } from '../quotas/quick-interval.ts'
+import type { SettingWarning } from '../setting-warnings.ts'
+import { deriveSettings, type Level, presetOf } from '../settings/derive.ts'
+import type { Preset, Wish } from '../settings/wish.ts'
 import type { Timing } from './detection-bound.ts'
 import { contractS, type Reach } from './time-to-alert.ts'
 
@@ -20,8 +20,15 @@ export type SavedMonitor = Timing &
     /** Also while follow-up tests are off. */
     overdue_s: number
     is_paused: boolean
-    /** Of its service level. */
-    period_min_s: number
+    wish: Wish
+    level: Level
+    daily_budget: number | null
+    /** As in settings/derive.ts. */
+    locations: number
+    /** It has its interval because of a sending limit. */
+    is_slowed: boolean
+    /** About its sending limits, and the probes that have not joined it. */
+    warnings: SettingWarning[]
     /** Its assignments. */
     held: HeldPhase[]
     /** They are for its present target. */
@@ -33,8 +40,10 @@ export type SavedMonitor = Timing &
 
 export type Coverage = Pick<
   SavedMonitor,
-  'id' | 'name' | 'kind' | 'customer' | 'vantages' | 'quorum' | 'is_paused'
+  'id' | 'name' | 'kind' | 'customer' | 'vantages' | 'quorum' | 'is_paused' | 'warnings'
 > & {
+  preset: Preset | null
+  period_s: number
   detection_bound_s: number
   locations: string[]
   independent_locations: number
@@ -44,8 +53,8 @@ export type Coverage = Pick<
   uses_sms: boolean
   /** It sends test messages, and no probe can send them and receive the replies. */
   lacks_mail_account: boolean
-  /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
-  quick: { detection_bound_s: number; period_s?: number } | null
+  /** Null unless Quick is faster, and nobody has chosen a speed. */
+  quick: { detection_bound_s: number } | null
 }
 
 export function coverageOf(
@@ -58,7 +67,7 @@ export function coverageOf(
   const working = holders.filter(({ healthy }) => healthy)
   const reach = policies[0]?.steps ?? null
   const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
-  const quick = withQuick({ ...monitor, able: countAble(probes, monitor) }, overdue_s, reach)
+  const quick = withQuick(monitor, reach)
   const used = new Set(policies.flatMap(({ steps }) => steps.flatMap(channelsOf)))
   return {
     id,
@@ -68,6 +77,9 @@ export function coverageOf(
     vantages,
     quorum,
     is_paused,
+    preset: presetOf(kind, monitor.wish, monitor.level),
+    period_s: monitor.period_s,
+    warnings: monitor.warnings,
     detection_bound_s,
     locations: working.map(({ region }) => region).toSorted(),
     independent_locations: independentCount(working.map((domain) => ({ domain }))),
@@ -89,19 +101,14 @@ function holdersOf(monitor: SavedMonitor, probes: readonly ProbeCandidate[]): Pr
   return probes.filter((probe) => holders.some(({ probe_id }) => probe_id === probe.probe_id))
 }
 
-function withQuick(
-  monitor: SavedMonitor & { able: number },
-  overdue_s: number | null,
-  reach: Reach,
-): Coverage['quick'] {
-  const { kind, follow_up, daily_budget, vantages, period_min_s, able } = monitor
-  if (!sendsMail(kind) || daily_budget || followUpTimes(monitor) === null) return null
-  const usual = { vantages, period_s: monitorTypes[kind].defaults.period_s }
-  // With follow-up tests, any other interval was chosen by hand or for a sending limit.
-  if (follow_up && monitor.period_s !== usual.period_s) return null
-  const period_s = Math.max(quickPeriodS(usual, able), period_min_s)
-  const shorter = period_s < monitor.period_s && { period_s }
-  return { detection_bound_s: contractS({ ...monitor, ...shorter, overdue_s }, reach), ...shorter }
+function withQuick(monitor: SavedMonitor, reach: Reach): Coverage['quick'] {
+  const { wish, level, is_slowed, period_s, overdue_s } = monitor
+  if (wish.preset ?? level.preset) return null
+  const quick = deriveSettings(
+    { ...wish, preset: 'quick' },
+    { ...monitor, allowed_period_s: is_slowed ? period_s : 0 },
+  )
+  return quick.follow_up ? { detection_bound_s: contractS({ ...quick, overdue_s }, reach) } : null
 }
 
 const channelsOf = ({ has_phone, channels = [] }: NonNullable<Reach>[number]): readonly ChannelKind[] =>

@@ -1,5 +1,6 @@
 import type { UnreachedIncident } from '../../alerting/unreached.ts'
 import type { MonitorGroup } from '../../fleet/quorum-loss.ts'
+import type { TrialGroup } from '../../fleet/trial-states.ts'
 import type { ForwardLoad } from '../../monitors/quotas/forward-quota.ts'
 import type { MailboxUse } from '../../monitors/quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../../monitors/quotas/probe-quota.ts'
@@ -27,8 +28,7 @@ export type ReadinessFacts = InstallationEvidence & {
   relay_loads: readonly RelayLoad[]
   /** The domains that the operator has named for probes. */
   return_domains: readonly string[]
-  /** Monitors tested by probes outside these domains, to which their responders may not reply. */
-  unanswered: Some<Named>
+  trials: readonly TrialGroup[]
   /** `error`: why the number is invalid. */
   operator_phone: { address: string; error: string | null } | null
   operator_others: readonly { channel: ChannelKind; works: boolean }[]

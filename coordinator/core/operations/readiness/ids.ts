@@ -18,6 +18,7 @@ export const readinessTitles = {
   relay_cap: 'Relay cap',
   references: 'Reference servers',
   return_domains: 'Return domains',
+  new_locations: 'New locations',
   sms_gateways: 'SMS gateways',
   operator_phone: 'Alerts about Mailscout',
   heartbeat: 'Heartbeat',

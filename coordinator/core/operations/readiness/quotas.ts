@@ -1,20 +1,31 @@
 /** Mailboxes, relays and return mailboxes in which test messages exceed the provider's limit. */
+
 import { forwardExcess } from '../../monitors/quotas/forward-quota.ts'
 import { type MailboxUse, mailboxExcess, tenantExcess } from '../../monitors/quotas/monitor-quota.ts'
 import { probeExcesses } from '../../monitors/quotas/probe-quota.ts'
 import { accountKey, tenantOf } from '../../monitors/quotas/providers.ts'
 import { volumeOf } from '../../monitors/quotas/volume.ts'
+import { limitName, limitSlows, slowingText } from '../../warnings/kinds/installation/sending-limit.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type Named, type ReadinessItem, some, step, suggestion } from './item.ts'
 
 const id = 'provider_limits'
 const shown = 5
 
-export function providerLimits({
-  busy_mailboxes,
-  loaded_probes,
-  forward_load,
-}: ReadinessFacts): ReadinessItem {
+function slowedOrOk(facts: ReadinessFacts): ReadinessItem {
+  const { slowing_limits = [] } = facts
+  if (slowing_limits.length === 0) return item(id, 'ok', 'No known limit of Google or Microsoft is exceeded.')
+  return item(id, 'warning', 'Monitors are tested less often, to stay within a sending limit.', {
+    consequence: 'Their alerts come later. Each further monitor slows them more.',
+    steps: [
+      ...slowing_limits.map((limit) => step(`${limitName(limit)}: ${slowingText(limit)}.`)),
+      step(limitSlows.advice),
+    ],
+  })
+}
+
+export function providerLimits(facts: ReadinessFacts): ReadinessItem {
+  const { busy_mailboxes, loaded_probes, forward_load } = facts
   const ofForwards = [forwardExcess(forward_load ?? null) ?? []].flat().map((excess) => ({
     ...excess,
     kind: null,
@@ -29,7 +40,7 @@ export function providerLimits({
     ...mailboxesOver(busy_mailboxes),
     ...tenantsOver(busy_mailboxes),
   ].toSorted((a, b) => Number(a.quota.is_uncertain ?? false) - Number(b.quota.is_uncertain ?? false))
-  if (over.length === 0) return item(id, 'ok', 'No known limit of Google or Microsoft is exceeded.')
+  if (over.length === 0) return slowedOrOk(facts)
   const first = over.slice(0, shown)
   const names = some(
     first.map(({ of }) => of.name),

@@ -23,6 +23,7 @@ import {
   unreportedOutages,
 } from './installation.ts'
 import type { ReadinessItem, Status } from './item.ts'
+import { newLocations } from './new-locations.ts'
 import { onCallGaps } from './on-call.ts'
 import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
@@ -65,6 +66,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   relayCaps,
   references,
   returnDomains,
+  newLocations,
   smsGateways,
   operatorPhone,
   heartbeat,

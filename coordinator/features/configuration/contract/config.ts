@@ -35,8 +35,8 @@ function withNames(node: Node, noun?: string): Node {
 }
 
 function entry({
-  // Presets are excluded: their values depend on other monitors, so applying a file would not be idempotent.
-  properties: { customer_id: _, preset: __, ...members },
+  // Every value in a file is set.
+  properties: { customer_id: _, set_fields: __, ...members },
 }: {
   properties: Record<string, TSchema>
 }): TSchema {

@@ -6,14 +6,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../../../common/durations.ts'
 import { secretsOf } from '../../../../common/wire/assignment.ts'
-import type { MonitorSettings } from '../../../contract/monitors/monitor-settings.ts'
+import { type MonitorSettings, monitorDefaults } from '../../../contract/monitors/monitor-settings.ts'
+import { withinLevel } from '../../../core/monitors/settings/derive.ts'
+import { setFields, type Wish, wishOf, withoutWish } from '../../../core/monitors/settings/wish.ts'
 import type { Country } from '../../../core/notifications/sms/phone-numbers.ts'
 import { type Difference, differences } from '../../../core/text/differences.ts'
 import { severeBySmsDefault } from '../../../core/warnings/notify.ts'
 import type { ManageContext } from '../../../manage/actor.ts'
 import { fieldError, RequestError } from '../../../manage/errors.ts'
 import { showTarget, takeTarget } from '../../../manage/monitors/login.ts'
-import { beyondLevel, completeMonitor, contradictions } from '../../../manage/monitors/monitor-rules.ts'
+import { beyondLevel, contradictions, describeMonitor } from '../../../manage/monitors/monitor-rules.ts'
 import type { NewMonitorRequest } from '../../../manage/monitors/monitors.ts'
 import {
   type KnownDestination,
@@ -37,7 +39,7 @@ export type CompareContext = {
 export type Comparison = { fields: Fields; differences: Difference[] }
 
 export const defaults: Partial<Record<List, Fields>> = {
-  service_levels: { monitors_max: null, uptime_target_percent: null, team_policy_id: null },
+  service_levels: { preset: null, monitors_max: null, uptime_target_percent: null, team_policy_id: null },
   schedules: { hours: null, overrides: [], first_turn: 0, kept_turns: [] },
   escalation_policies: {
     repeat: 0,
@@ -46,7 +48,8 @@ export const defaults: Partial<Record<List, Fields>> = {
     warnings: 'free_channels',
     escalate_warnings: false,
   },
-  monitors: { escalation_policy_id: null, mail_system_id: null, team_policy_id: null },
+  // A file is complete, and exports leave out a missing policy. So here alone, the default is none.
+  monitors: { ...monitorDefaults, team_policy_id: null },
   maintenance_windows: { monitor_ids: null },
   status_pages: { published: false, slug: null, host: null },
 }
@@ -65,7 +68,7 @@ export function compare(
     fields.severe_warnings_by_sms ??= before?.severe_warnings_by_sms ?? severeBySmsDefault(given)
   if (list === 'schedules' && before !== undefined) return compareSchedule(given, before)
   if (list === 'monitors')
-    return compareMonitor(fields as NewMonitorRequest, before as MonitorSettings | undefined, around)
+    return compareMonitor(fields as NewMonitorRequest, before as SavedMonitor | undefined, around)
   for (const name of ['starts_at', 'ends_at']) {
     const timeMs = Date.parse(String(fields[name]))
     if (!Number.isNaN(timeMs)) fields[name] = isoTime(timeMs)
@@ -127,9 +130,25 @@ function compareContact(fields: Fields, before: Fields | undefined, around: Comp
   return { fields, differences: shown.length === 0 && hasNewSecret ? [newSecret('methods')] : shown }
 }
 
+export type SavedMonitor = MonitorSettings & { wish: Wish }
+
+/** An export has a value as the service level limits it. That does not replace the value that was set. */
+function keptWish(before: Wish, given: Wish, level: ServiceLevel): Wish {
+  const limited = withinLevel(before, level)
+  const kept = setFields(given).filter((name) => given[name] === limited[name])
+  return { ...given, ...wishOf({ ...before, set_fields: kept }) }
+}
+
+/** Null stands for a derived value, where that is needed to show a difference. */
+const wishDifferences = (before: SavedMonitor, wish: Wish): Difference[] =>
+  differences(before.wish, wish).map(({ field, from, to }) => {
+    const derived = (before as Fields)[field]
+    return { field, from: from ?? (derived === to ? null : (derived ?? null)), to }
+  })
+
 function compareMonitor(
   given: NewMonitorRequest,
-  before: MonitorSettings | undefined,
+  before: SavedMonitor | undefined,
   { customer, openSecret }: CompareContext,
 ): Comparison {
   if (customer === null) throw new Error('only customers have monitors')
@@ -140,15 +159,18 @@ function compareMonitor(
       `cannot be changed from ${before.kind}: give the new monitor another ${identity}`,
     )
   const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
-  const after = completeMonitor({ ...given, target: taken.target }, customer.level)
+  const { level } = customer
+  const described = describeMonitor({ ...given, target: taken.target })
+  const after = { ...described, wish: before ? keptWish(before.wish, described.wish, level) : described.wish }
   const found: Difference[] = []
   let written = given.target
   if (before !== undefined) {
     found.push(
       ...differences(
-        { ...before, target: showTarget(before.target), locked_fields: null },
-        { ...after, target: showTarget(after.target), locked_fields: null },
+        { ...withoutWish(before), target: showTarget(before.target), locked_fields: null, wish: null },
+        { ...after, target: showTarget(after.target), locked_fields: null, wish: null },
       ),
+      ...wishDifferences(before, after.wish),
     )
     const [held] = secretsOf(before)
     if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
@@ -158,7 +180,15 @@ function compareMonitor(
       written = showTarget(after.target)
   }
   const isUnchanged = before !== undefined && found.length === 0
-  const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
+  const broken = isUnchanged
+    ? []
+    : [...contradictions(after, level, before?.wish), ...beyondLevel(after.wish, level, before?.wish)]
   if (broken.length + taken.errors.length > 0) throw new RequestError([...broken, ...taken.errors])
   return { fields: { ...after, target: written }, differences: found }
+}
+
+/** A stored monitor as a file describes it. */
+export function asEntry(monitor: SavedMonitor, level: ServiceLevel): Fields {
+  const { name, kind, target, wish, ...others } = withoutWish(monitor)
+  return { name, kind, target: showTarget(target), ...withinLevel(wish, level), ...others }
 }

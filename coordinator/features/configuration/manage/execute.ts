@@ -30,11 +30,12 @@ import {
   removeMailSystem,
 } from '../../../manage/monitors/mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../../../manage/monitors/maintenance-windows.ts'
-import { changeMonitor, createMonitor, removeMonitor } from '../../../manage/monitors/monitors.ts'
-import { inGroups, type Written } from '../../../manage/monitors/write.ts'
+import { createMonitor, removeMonitor } from '../../../manage/monitors/monitors.ts'
+import type { Written } from '../../../manage/monitors/write.ts'
 import { readExcess } from '../../../store/access/customer-limits.ts'
 import { updateCustomer } from '../../../store/access/customers.ts'
 import { findServiceLevelByName } from '../../../store/access/service-levels.ts'
+import { outdateMonitorsOf } from '../../../store/fleet/reviews.ts'
 import {
   changeStatusPage,
   createStatusPage,
@@ -46,7 +47,7 @@ import { mapReferences } from '../core/references.ts'
 import { refreshStatistics } from '../store/statistics.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { errorsAt, type Plan, type PlanStep } from './plan.ts'
-import { isMoved, paceMonitors, writeChangedMonitor, writeNewMonitors } from './write-monitors.ts'
+import { isMoved, paceMonitors, writeMonitors, writeMovedMonitor } from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
 type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
@@ -59,7 +60,7 @@ const operations: Record<List, Operations> = {
   schedules: [createSchedule, changeSchedule, removeSchedule],
   escalation_policies: [createPolicy, changePolicy, removePolicy],
   mail_systems: [createMailSystem, changeMailSystem, removeMailSystem],
-  monitors: [createMonitor, changeMonitor, removeMonitor],
+  monitors: [createMonitor, writeMovedMonitor, removeMonitor],
   maintenance_windows: [createWindow, changeWindow, removeWindow],
   status_pages: [createStatusPage, changeStatusPage, removeStatusPage],
 }
@@ -142,9 +143,10 @@ const tooDisruptive = (count: number): FieldError => ({
 
 /**
  * Sets the new country and service level early, so that contacts and monitors are checked against them.
- * `changeCustomer` runs after the monitors are changed, and checks that they all fit.
+ * `changeCustomer` runs after the monitors are changed.
  */
-async function changeLevelEarly({ sql }: Tx, { id, fields }: PlanStep): Promise<void> {
+async function changeLevelEarly({ sql }: Tx, { id, fields, before }: PlanStep): Promise<void> {
+  if (fields.service_level !== before?.service_level) await outdateMonitorsOf(sql, id)
   const level = await findServiceLevelByName(sql, String(fields.service_level))
   await updateCustomer(sql, id, {
     country: fields.country as never,
@@ -186,10 +188,10 @@ class Run {
   async writeMonitors(steps: readonly PlanStep[]): Promise<Written[]> {
     const resolved = steps.flatMap((step) => this.#withIds(step) ?? [])
     const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)
-    const changed = await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
-    const created = await writeNewMonitors(this.#tx, this.#actor, create)
-    for (const [index, { id }] of create.entries()) this.createdIds.set(id, created[index]?.id ?? id)
-    return [...changed, ...created]
+    const written = await writeMonitors(this.#tx, this.#actor, change, create)
+    for (const [index, { id }] of create.entries())
+      this.createdIds.set(id, written[change.length + index]?.id ?? id)
+    return written
   }
 
   async #perform({ action, list, id, owner, fields }: PlanStep): Promise<void> {

@@ -1,7 +1,6 @@
 /** Exports the stored configuration as a file, without secrets or default values. */
 
 import { MailscoutError } from '../../../../common/errors.ts'
-import type { MonitorSettings } from '../../../contract/monitors/monitor-settings.ts'
 import { noIdentifiers } from '../../../core/access/identifiers.ts'
 import { teamId } from '../../../core/access/team.ts'
 import { differences } from '../../../core/text/differences.ts'
@@ -26,9 +25,8 @@ import {
 import { configEntriesMax } from '../core/limits.ts'
 import { mapReferences, withWrittenNames } from '../core/references.ts'
 import { countMonitorsOf, type StoredMethod } from '../store/snapshot.ts'
-import { defaults } from './compare.ts'
+import { asEntry, defaults, type SavedMonitor } from './compare.ts'
 import { exportedOperatorContact } from './operator-contact.ts'
-import { ownSettings } from './own-settings.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
 
 /** `named`: the name or id of the only customer to export. */
@@ -86,7 +84,7 @@ function refuseBeyondLimit(entries: number): void {
 
 function withoutDefaults({ list, fields }: Stored, level: ServiceLevel): Fields {
   const usual: Fields = { ...noIdentifiers, ...defaults[list] }
-  const own = list === 'monitors' ? ownSettings(fields as MonitorSettings, level) : { ...fields }
+  const own = list === 'monitors' ? asEntry(fields as SavedMonitor, level) : { ...fields }
   if (list === 'contacts') own.methods = shownMethods(fields.methods as StoredMethod[])
   return Object.fromEntries(
     Object.entries(own).filter(

@@ -26,7 +26,7 @@ export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
 
 export const readLevels = (sql: Sql) => sql<(ServiceLevel & Named)[]>`
   select id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max,
-    uptime_target_percent, team_policy_id
+    preset, uptime_target_percent, team_policy_id
   from service_levels order by name`
 
 type CustomerSetting = 'service_level' | 'country' | 'time_zone' | 'report_recipients' | keyof Identifiers
@@ -68,7 +68,8 @@ export async function readOwned(sql: Sql, owners: string[], ids?: string[]) {
     mail_systems: await sql<Owned[]>`
       select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,
     monitors: await sql<(Owned & MonitorSettings & { team_policy_id: string | null })[]>`
-      select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id
+      select m.id, m.customer_id, ${settingColumns(sql)}, m.wish, m.wish->>'preset' as preset,
+        ${identifierColumns(sql)}, m.team_policy_id
       from monitors m where ${isOwned()} and deleted_at is null order by name, id`,
     maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
       select id, customer_id, name, monitor_ids, schedule

@@ -114,7 +114,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
       const sheets = await sheetsOf(request.body)
       const layout = findLayout(sheets, request.query)
       const table = readTable(layout)
-      const { service_level = 'standard', preset = 'classic' } = request.query
+      const { service_level = 'standard', preset = null } = request.query
       const upload = {
         service_level,
         preset,
@@ -156,7 +156,7 @@ async function importView(context: RouteContext): Promise<(stored: Stored) => Im
       id,
       state: importState(is_started, rows),
       service_level,
-      preset,
+      preset: preset ?? 'classic',
       ignored_columns,
       ignored_sheets,
       obstacles: obstaclesOf(

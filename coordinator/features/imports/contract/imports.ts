@@ -58,7 +58,9 @@ export const ImportQuery = query({
   service_level: Type.Optional(
     field(LevelName, 'The service level of new customers whose row names none. Default: standard'),
   ),
-  preset: Type.Optional(field(Preset, 'The preset of its delivery tests. Default: classic')),
+  preset: Type.Optional(
+    field(Preset, 'The preset of its delivery tests. Default: that of the service level'),
+  ),
   delivery_test: Type.Optional(
     field(
       oneOf(...deliveryChoices),
@@ -137,7 +139,10 @@ export const Import = Type.Object({
     'ready',
   ),
   service_level: field(LevelName, 'The service level of new customers whose row names none'),
-  preset: field(Preset, 'The preset of its delivery tests'),
+  preset: field(
+    Preset,
+    'The preset of its delivery tests. If none was given, a service level may name another',
+  ),
   ignored_columns: sentences('The headings that were not recognized', 'Notes'),
   ignored_sheets: sentences('The other visible sheets of the workbook', 'Prices'),
   notes: sentences('If it will add the second customer: who will see that'),

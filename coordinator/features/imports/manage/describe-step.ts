@@ -1,10 +1,8 @@
 /** Describes what a row stores, from the steps that store it. Pure. */
 
 import { formatDuration } from '../../../../common/durations.ts'
-import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
 import type { MonitorTarget } from '../../../../common/wire/assignment.ts'
 import { completeTarget } from '../../../contract/monitors/complete-target.ts'
-import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Coverage } from '../../../core/monitors/time-to-alert/coverage.ts'
 import { boundText } from '../../../core/monitors/time-to-alert/coverage-notes.ts'
 import { several } from '../../../core/text/numbers.ts'
@@ -17,7 +15,6 @@ import { describeMethods } from './row-contact.ts'
 export function describeStep(
   step: PlanStep,
   contact: RowContact | undefined,
-  preset: Preset,
   coverage: readonly Coverage[],
 ): Creation {
   const { list, name, fields } = step
@@ -26,16 +23,12 @@ export function describeStep(
     list,
     key: list === 'monitors' ? monitorKey(fields as RowMonitor) : nameKey(label(list, name)),
     label: label(list, name),
-    settings: [...settingsOf(step, contact, preset), own && timeOf(own, preset)].filter(Boolean).join(', '),
+    settings: [...settingsOf(step, contact, own), own && `time to alert ${boundText(own)}`]
+      .filter(Boolean)
+      .join(', '),
     ...(list === 'monitors' && { monitor: withCompleteTarget(fields as RowMonitor) }),
-    ...(own && { coverage: preset === 'quick' ? { ...own, quick: null } : own }),
+    ...(own && { coverage: own }),
   }
-}
-
-/** In a preview, Quick has not been applied yet. */
-function timeOf(coverage: Coverage, preset: Preset): string {
-  const quick = preset === 'quick' ? coverage.quick : null
-  return `time to alert ${boundText(quick ?? coverage)}${quick?.period_s ? ' if sending limits allow' : ''}`
 }
 
 const withCompleteTarget = ({ kind, target }: RowMonitor): Planned => ({
@@ -43,7 +36,11 @@ const withCompleteTarget = ({ kind, target }: RowMonitor): Planned => ({
   target: completeTarget(kind, target as MonitorTarget),
 })
 
-function settingsOf({ list, fields }: PlanStep, contact: RowContact | undefined, preset: Preset): unknown[] {
+function settingsOf(
+  { list, fields }: PlanStep,
+  contact: RowContact | undefined,
+  own: Coverage | undefined,
+): unknown[] {
   if (list === 'customers') {
     const { service_level, country, time_zone } = fields
     return [`service level ${service_level}`, country && `country ${country}`, `time zone ${time_zone}`]
@@ -51,15 +48,17 @@ function settingsOf({ list, fields }: PlanStep, contact: RowContact | undefined,
   if (list === 'contacts') return [describeMethods(contact?.methods ?? [])]
   if (list === 'escalation_policies') return [`alerts ${contact?.name} at once`]
   if (list === 'mail_systems') return []
-  const { kind, target } = withCompleteTarget(fields as RowMonitor)
+  const { target } = withCompleteTarget(fields as RowMonitor)
   const { address, domain, dns_only, host, port, tls } = target as Fields
-  // Quick's interval depends on the monitors that share a sending limit when the row is imported.
-  const isQuick = sendsMail(kind) && preset === 'quick'
   return [
     address ?? (domain === undefined ? `${host} port ${port}` : `MX of ${domain}`),
     dns_only ? 'DNS only' : tls && `TLS ${tls}`,
-    isQuick ? 'preset Quick' : `every ${formatDuration(Number(fields.period_s) * 1000)}`,
-    several(Number(fields.vantages), 'location'),
-    contact ? `policy ${policyName(contact)}` : 'no policy of its own',
+    own && (own.preset === 'quick' ? 'preset Quick' : `every ${formatDuration(own.period_s * 1000)}`),
+    own && several(own.vantages, 'location'),
+    contact
+      ? `policy ${policyName(contact)}`
+      : fields.escalation_policy_id
+        ? "the customer's policy"
+        : 'no policy of its own',
   ]
 }

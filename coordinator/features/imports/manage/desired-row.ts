@@ -2,7 +2,7 @@
 
 import type { MonitorTarget } from '../../../../common/wire/assignment.ts'
 import { completeTarget } from '../../../contract/monitors/complete-target.ts'
-import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Country } from '../../../core/notifications/sms/phone-numbers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { targetKey } from '../../../manage/monitors/target-identity.ts'
@@ -40,7 +40,7 @@ export const customerOnly = ({ customer: { name } }: RowRequest): Desired => ({
 
 export function desiredOf(
   request: RowRequest,
-  serviceLevel: string,
+  { service_level: serviceLevel, preset }: { service_level: string; preset: Preset | null },
   stored: readonly Stored[],
 ): {
   desired: Desired
@@ -87,6 +87,7 @@ export function desiredOf(
       contacts: unlessStored('contacts', entry('contact', contact)),
       escalation_policies: unlessStored('escalation_policies', entry('contact', policy)),
     }
+  const onlyPolicy = owned('escalation_policies').length === 1 ? owned('escalation_policies')[0] : undefined
   const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
   const added: Entry[] = []
   const newSystems = unlessStored('mail_systems', entry('domain', { name: mail_system }))
@@ -95,9 +96,12 @@ export function desiredOf(
     const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
     if (same !== undefined) existing.push(label('monitors', same.name))
     else {
-      const named = { ...monitor, ...restartTolerance(monitor.kind), name: freeName(monitor.name, taken) }
+      const named = { ...monitor, ...(preset && { preset }), name: freeName(monitor.name, taken) }
       taken.push(named)
-      const references = { escalation_policy_id: policy?.name ?? null, mail_system_id: mail_system }
+      const references = {
+        escalation_policy_id: policy?.name ?? onlyPolicy?.id ?? null,
+        mail_system_id: mail_system,
+      }
       added.push(entry(`monitors.${added.length}`, { ...named, ...references }))
     }
   }
@@ -110,7 +114,7 @@ export function desiredOf(
   const mail_systems = added.length === 0 ? [] : newSystems
   const lists = { ...alerting, mail_systems, monitors: added }
   const desired = { customers: [{ ...entry('customer', own), lists }] }
-  const alerts_nobody = policy === undefined && !level?.fields.team_policy_id
+  const alerts_nobody = !policy && !onlyPolicy && !level?.fields.team_policy_id
   return {
     knownIds: [known, knownContact].flatMap((one) => one?.id ?? []),
     desired,

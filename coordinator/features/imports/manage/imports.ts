@@ -17,7 +17,7 @@ import {
 
 export type Upload = {
   service_level: string
-  preset: Preset
+  preset: Preset | null
   ignored_columns: string[]
   ignored_sheets: string[]
   rows: ImportRow[]

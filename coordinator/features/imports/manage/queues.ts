@@ -15,7 +15,6 @@ import { oneByOne, type Queue } from '../../../flow/queues/queue.ts'
 import type { ManageContext, Tx } from '../../../manage/actor.ts'
 import { type FieldError, RequestError } from '../../../manage/errors.ts'
 import { coverageOfSaved } from '../../../manage/monitors/coverage.ts'
-import { applyPreset } from '../../../manage/monitors/monitors.ts'
 import { announce } from '../../../store/db/announce.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import { dryRun } from '../../../store/db/dry-run.ts'
@@ -41,7 +40,6 @@ import {
   claimAbandonedRows,
   claimDiscoveredRows,
   claimQueuedRows,
-  countLaterRoundTrips,
   type DiscoveredRow,
   discoveredRows,
   keyOfRow,
@@ -169,16 +167,13 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
     const tx: Tx = { ...context, sql, keepsOperatorContact: true }
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
     const { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody, knownIds } =
-      desiredOf(row.request, row.service_level, snapshot.stored)
+      desiredOf(row.request, row, snapshot.stored)
     const {
       steps,
       monitorIds: monitor_ids,
       createdIds,
       finish,
     } = await applyConfig(tx, row.actor, desired, snapshot)
-    const { preset } = row
-    if (preset === 'quick' && row.is_started)
-      await applyPreset(tx, row.actor, { preset, monitor_ids }, await countLaterRoundTrips(sql, row))
     const coverage = await coverageOfSaved(tx, monitor_ids)
     await finish()
     const outcome = {
@@ -188,7 +183,7 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       error: null,
       mail_system,
       alerts_nobody,
-      details: steps.map((step) => describeStep(step, contact, preset, coverage)),
+      details: steps.map((step) => describeStep(step, contact, coverage)),
       warnings: [...(row.request.warnings ?? []), ...warnings],
     }
     const named = steps.filter(({ list }) => list === 'customers' || list === 'contacts')

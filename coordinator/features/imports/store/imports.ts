@@ -16,7 +16,7 @@ export type ImportRecord = Pick<Tables['imports'], 'id' | 'service_level' | 'is_
   Narrowed<
     Tables['imports'],
     {
-      preset: Preset
+      preset: Preset | null
       ignored_columns: string[]
       ignored_sheets: string[]
       actor: Importer
@@ -151,17 +151,6 @@ export const nextRowsToApply = (sql: Sql, { isDue }: Selection) => sql<RowToAppl
   select r.*, i.actor, i.service_level, i.preset, i.is_started
   from import_rows r join imports i on i.id = r.import_id
   where ${isDue} order by r.import_id, r.number limit 1`
-
-/** Counts the other rows that have a delivery test and are still to be imported. */
-export async function countLaterRoundTrips(sql: Sql, { import_id, number, customer }: OpenRow) {
-  const [row] = await sql<{ all: number; of_customer: number }[]>`
-    select count(*) as all, count(*) filter (where lower(customer) = lower(${customer})) as of_customer
-    from import_rows
-    where import_id = ${import_id} and number <> ${number} and state not in ('imported', 'failed')
-      and (request->'monitors' @> '[{"kind": "roundtrip"}]' or request->'monitors' @> '[{"kind": "forward"}]'
-        or request->>'delivery_test' <> 'none')`
-  return row
-}
 
 /** False if the row has left that state, or its import was deleted. */
 export async function lockRow(sql: Sql, { import_id, number, state }: OpenRow): Promise<boolean> {

@@ -53,7 +53,6 @@ export function AskAddress({ found, selection, customerId, onType, onChoose, onN
           customerId={customerId}
           monitors={monitorsOf(selection)}
           isFolded={isMailbox}
-          onInterval={(periodS) => onType({ periodS })}
           preset={selection.preset}
           onPreset={(preset) => onType({ preset })}
         />

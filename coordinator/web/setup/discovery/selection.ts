@@ -2,7 +2,6 @@
 
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
-import { type RestartTolerance, restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Discovery, Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
@@ -22,16 +21,11 @@ export type Selection = {
   /** As PEM, for the servers whose certificates are not trusted. */
   ca?: string
   trusted?: Trust
-  preset: Preset
-  /** The interval for monitors that send messages. Set when the default would exceed a quota. */
-  periodS?: number | undefined
+  /** Undefined leaves the speed to the service level. */
+  preset: Preset | undefined
 }
 
-export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> &
-  RestartTolerance & {
-    period_s?: number
-    preset?: Preset
-  }
+export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> & { preset?: Preset }
 
 export const domainOf = ({ subject }: Pick<Discovery, 'subject'>): string =>
   inUnicode(subject.slice(subject.lastIndexOf('@') + 1))
@@ -77,15 +71,19 @@ const caFor = (server: UntrustedServer, { trusted = [], ca = '' }: Selection): s
 export const userOf = ({ user, mailboxAddress = '' }: Selection): string => user ?? mailboxAddress
 
 export function monitorsOf(selection: Selection): NewMonitor[] {
-  const { ticked, preset, periodS } = selection
+  const { ticked, preset } = selection
   return ticked.map((proposal) => {
     const { name, kind, target } = proposal.monitor
     const filled = typedFields(proposal, selection).reduce<unknown>(
       (all, [field, value]) => withValue(all, field, value),
       { target },
     )
-    const timing = !isService(kind) && { preset, ...(periodS !== undefined && { period_s: periodS }) }
-    return { name, kind, target: (filled as NewMonitor).target, ...restartTolerance(kind), ...timing }
+    return {
+      name,
+      kind,
+      target: (filled as NewMonitor).target,
+      ...(!isService(kind) && preset && { preset }),
+    }
   })
 }
 

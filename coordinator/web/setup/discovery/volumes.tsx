@@ -1,4 +1,5 @@
 /** The Quick or Classic choice for the selected monitors, with warnings about sending limits. */
+import { useEffect, useRef } from 'preact/hooks'
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
@@ -11,24 +12,33 @@ type Props = {
   monitors: readonly NewMonitor[]
   /** Whether other fields need the room. */
   isFolded: boolean
-  preset: Preset
-  onPreset: (preset: Preset) => void
-  onInterval: (periodS: number) => void
+  preset: Preset | undefined
+  onPreset: (preset: Preset | undefined) => void
 }
 
-export function Volumes({ customerId, monitors, isFolded, preset, onPreset, onInterval }: Props) {
+export function Volumes({ customerId, monitors, isFolded, preset, onPreset }: Props) {
   const queries = monitors
     .filter(({ kind }) => !isService(kind))
-    .map(({ kind, target, period_s }) => ({
+    .map(({ kind, target }) => ({
       customer_id: customerId,
       kind,
-      period_s: period_s?.toString(),
       ...targetQuery(target),
     }))
   const previews = usePresetPreviews(queries)
+  const ofLevel = previews?.quick[0]?.level_preset
+  const isPicked = useRef(preset !== 'quick')
+  // Quick is only proposed, so the speed of the service level replaces it.
+  useEffect(() => {
+    if (ofLevel && !isPicked.current) onPreset(undefined)
+  }, [ofLevel])
+  const pick = (picked: Preset) => {
+    isPicked.current = true
+    onPreset(picked)
+  }
   if (queries.length === 0) return null
-  const warnings = previews?.[preset].flatMap((preview) => preview.warnings) ?? []
-  const choice = <PresetChoice value={preset} onChange={onPreset} figures={previews?.figures} />
+  const shown = preset ?? ofLevel ?? 'quick'
+  const warnings = previews?.[shown].flatMap((preview) => preview.warnings) ?? []
+  const choice = <PresetChoice value={shown} onChange={pick} figures={previews?.figures} />
   return (
     <div class="stack" role="status">
       {isFolded ? (
@@ -39,10 +49,7 @@ export function Volumes({ customerId, monitors, isFolded, preset, onPreset, onIn
       ) : (
         choice
       )}
-      <SettingWarnings
-        warnings={[...new Map(warnings.map((one) => [one.text, one])).values()]}
-        onInterval={onInterval}
-      />
+      <SettingWarnings warnings={[...new Map(warnings.map((one) => [one.text, one])).values()]} />
     </div>
   )
 }

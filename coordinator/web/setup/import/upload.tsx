@@ -78,9 +78,11 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const id = useId()
   const table = useTable()
   const [level, setLevel] = useState((levels.find(({ name }) => name === 'standard') ?? levels[0])?.name)
-  const [preset, setPreset] = useState<Preset>('quick')
+  const [picked, setPreset] = useState<Preset>()
   const [delivery, setDelivery] = useState<DeliveryChoice>('none')
-  const levelId = levels.find(({ name }) => name === level)?.id ?? null
+  const { id: levelId = null, preset: ofLevel } = levels.find(({ name }) => name === level) ?? {}
+  // Quick is proposed unless the service level names a speed.
+  const preset = picked ?? (ofLevel ? undefined : 'quick')
   const [figures] = useLoad(
     () => api.get(apiUrl('/service-levels/:id/presets', { id: levelId ?? '' })),
     levelId,
@@ -152,7 +154,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           </p>
         </div>
         <PresetChoice
-          value={preset}
+          value={preset ?? ofLevel ?? 'quick'}
           onChange={setPreset}
           figures={figures.state === 'ready' ? figures.value : undefined}
           note="For each delivery test. Quick takes a longer interval where a sending limit requires it."

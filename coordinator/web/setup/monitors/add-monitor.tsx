@@ -3,8 +3,7 @@
  * Choices are kept in the URL, so they survive a reload.
  */
 
-import { isService, type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
-import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
+import { type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
 import { Form } from '../../forms/form.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
@@ -69,8 +68,6 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
           initial={{
             customer_id: customerId,
             kind,
-            ...restartTolerance(kind),
-            ...(!isService(kind) && { preset: 'quick' }),
             target: monitorTypes[kind].form.initial ?? {},
           }}
           submit="Next"

@@ -17,6 +17,7 @@ import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { MonitorPolicyFields } from './policy-fields.tsx'
 import { SpeedFields } from './speed-fields.tsx'
+import { withoutDerived, withSetFields } from './speeds.ts'
 import { TargetFields } from './target-fields.tsx'
 
 const leftBehind: Record<Setup, string> = {
@@ -68,7 +69,8 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
         <Form
           request="PATCH /monitors/:id"
           id={id}
-          initial={monitor}
+          initial={withoutDerived(monitor)}
+          prepare={async (change, values) => withSetFields(change, values)}
           costs={costs}
           submit="Save"
           onDone={onSaved}
@@ -85,7 +87,8 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   )
 }
 
-function Fields({ monitor: { id, kind, customer_id, alerts_team } }: { monitor: Monitor }) {
+function Fields({ monitor }: { monitor: Monitor }) {
+  const { kind, customer_id, alerts_team } = monitor
   return (
     <>
       <Ask
@@ -95,7 +98,7 @@ function Fields({ monitor: { id, kind, customer_id, alerts_team } }: { monitor: 
         <TargetFields kind={kind} />
       </Ask>
       <MonitorPolicyFields customerId={customer_id} alertsTeam={alerts_team} />
-      <SpeedFields kind={kind} customerId={customer_id} monitorId={id} />
+      <SpeedFields kind={kind} customerId={customer_id} monitor={monitor} />
       <Ask title="Where does it belong?">
         <Loaded of={useAll('/mail-systems', customer_id)} what="the mail systems">
           {(systems) =>

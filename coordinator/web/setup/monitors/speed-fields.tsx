@@ -1,8 +1,9 @@
 /** How soon a monitor alerts: one choice, with the single timings under Custom. */
+
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { takesBudget } from '../../../core/monitors/quotas/budget.ts'
-import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
+import type { Monitor } from '../../api/resources.ts'
 import { useForm } from '../../forms/form.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import type { Values } from '../../forms/values.ts'
@@ -10,24 +11,15 @@ import { Cards } from '../../parts/cards.tsx'
 import { useSession } from '../../state/session.tsx'
 import { BudgetField, ProposedBudget } from './budget-field.tsx'
 import { type Preview, PreviewNotes, usePreview } from './preview.tsx'
-import {
-  figureLines,
-  figuresOf,
-  type Speed,
-  settingsToPreview,
-  speedOf,
-  speedTexts,
-  takesPreset,
-  timingsOf,
-} from './speeds.ts'
+import { figureLines, figuresOf, type Speed, speedTexts, takesPreset, timingsOf } from './speeds.ts'
 import { targetQuery } from './target-query.ts'
 import { LocationFields, TimingFields } from './timing-fields.tsx'
 
-type Props = { kind: Kind; customerId: string; monitorId?: string }
+type Props = { kind: Kind; customerId: string; monitor?: Monitor }
 
 export function SpeedFields(props: Props) {
-  const { kind, customerId, monitorId } = props
-  const { values, set } = useForm()
+  const { kind, customerId, monitor } = props
+  const { set } = useForm()
   const { speed, offers, chosen, choose } = useSpeed(props)
   const cards = offers.map(([id, preview]) => ({
     id,
@@ -46,65 +38,58 @@ export function SpeedFields(props: Props) {
       about="The longest time from the start of an outage to the first alert."
     >
       {takesBudget(kind) &&
-        (monitorId ? <BudgetField /> : <ProposedBudget kind={kind} customerId={customerId} />)}
+        (monitor ? <BudgetField /> : <ProposedBudget kind={kind} customerId={customerId} />)}
       <Cards legend="How soon to alert" cards={cards} value={speed} onChange={choose} />
-      {speed === 'custom' && <TimingFields kind={kind} hasBudget={values.daily_budget !== undefined} />}
+      {speed === 'custom' && (
+        <TimingFields kind={kind} settings={chosen.answer?.settings} overdueS={monitor?.overdue_s ?? null} />
+      )}
       <PreviewNotes preview={chosen} showsLimits={speed === 'custom'} onInterval={onInterval} />
-      <LocationFields usual={chosen.answer?.settings} />
+      <LocationFields settings={chosen.answer?.settings} />
     </Ask>
   )
 }
 
-function useSpeed({ kind, customerId, monitorId }: Props) {
+function useSpeed({ kind, customerId, monitor }: Props) {
   const { values, set, setWaiting } = useForm()
-  const isNew = monitorId === undefined
   const hasPresets = takesPreset(kind, values)
-  const usual: Speed = hasPresets ? 'quick' : 'standard'
-  /** Undefined until the previews have shown which speed a saved monitor has. */
-  const [picked, pick] = useState<Speed | undefined>(isNew ? usual : undefined)
-  // A budget that is entered or removed changes the speeds on offer.
-  const speed = picked && picked !== 'custom' && (picked === 'standard') === hasPresets ? usual : picked
+  const [isCustom, setCustom] = useState(Object.values(timingsOf(values)).some((one) => one !== undefined))
+  const [isPicked, setPicked] = useState(false)
   /** The timings that were set by hand, to which Custom returns. */
   const byHand = useRef<Values | null>(null)
-  if (speed === 'custom') byHand.current = timingsOf(values)
+  if (isCustom) byHand.current = timingsOf(values)
 
-  const { vantages, quorum, daily_budget, escalation_policy_id } = values
-  const whose = { customer_id: customerId, monitor_id: monitorId, ...targetQuery(values.target) }
+  const { vantages, quorum, daily_budget, escalation_policy_id, preset } = values
+  const whose = { customer_id: customerId, monitor_id: monitor?.id, ...targetQuery(values.target) }
   const shared = { ...whose, kind, vantages, quorum, daily_budget, escalation_policy_id }
-  const queryFor = (one: Exclude<Speed, 'custom'>) =>
-    (one === 'standard') === hasPresets ? null : { ...shared, ...settingsToPreview(one, kind) }
   const previews: Record<Speed, Preview> = {
-    quick: usePreview(queryFor('quick')),
-    classic: usePreview(queryFor('classic')),
-    standard: usePreview(queryFor('standard')),
-    custom: usePreview(byHand.current && { ...shared, ...byHand.current }),
+    quick: usePreview(hasPresets ? { ...shared, preset: 'quick' } : null),
+    classic: usePreview(hasPresets ? { ...shared, preset: 'classic' } : null),
+    standard: usePreview(hasPresets ? null : shared),
+    custom: usePreview(byHand.current && { ...shared, preset, ...byHand.current }),
   }
-  const ready: Speed[] = hasPresets ? ['quick', 'classic'] : ['standard']
-  const chosen = previews[speed ?? usual]
-  const setAll = (settings: Values) => {
-    for (const [name, value] of Object.entries(settings)) if (values[name] !== value) set(name, value)
-  }
+  const ofLevel = previews.quick.answer?.level_preset
+  const usual = hasPresets
+    ? ((preset as Speed | undefined) ?? ofLevel ?? monitor?.preset ?? 'quick')
+    : 'standard'
+  const speed = isCustom ? 'custom' : usual
 
-  const answers = ready.flatMap((one) => (previews[one].answer ? [[one, previews[one].answer] as const] : []))
-  const hasFailed = ready.some((one) => previews[one].failure !== null)
+  // A new monitor follows its service level if that names a speed. Otherwise Quick is proposed.
+  const isProposed = monitor === undefined && hasPresets && !isPicked
   useLayoutEffect(() => {
-    if (picked === undefined && (answers.length === ready.length || hasFailed)) pick(speedOf(values, answers))
-  }, [answers.length, hasFailed])
-  // The timings of a speed depend on the locations and the target, so they follow those.
-  useLayoutEffect(() => {
-    if (speed === undefined || speed === 'custom') return
-    if (isNew) setAll({ ...timingsOf(restartTolerance(kind)), preset: hasPresets ? speed : undefined })
-    else if (chosen.answer && chosen.isCurrent) setAll(timingsOf(chosen.answer.settings))
-  }, [speed, chosen.answer, chosen.isCurrent])
-
-  const isAwaited = !isNew && speed !== undefined && speed !== 'custom' && chosen.isAwaited
+    if (isProposed) set('preset', ofLevel ? undefined : 'quick')
+  }, [isProposed, ofLevel])
+  const isAwaited = isProposed && ofLevel === undefined && previews.quick.isAwaited
   useLayoutEffect(() => setWaiting(isAwaited), [isAwaited])
 
   const choose = (next: Speed) => {
-    if (next === 'custom' && speed !== 'custom')
-      setAll({ ...(byHand.current ?? timingsOf(chosen.answer?.settings ?? values)), preset: undefined })
-    pick(next)
+    const timings = timingsOf((next === 'custom' && byHand.current) || {})
+    for (const [name, value] of Object.entries(timings)) if (values[name] !== value) set(name, value)
+    setCustom(next === 'custom')
+    if (next !== 'quick' && next !== 'classic') return
+    setPicked(true)
+    set('preset', next)
   }
+  const ready: Speed[] = hasPresets ? ['quick', 'classic'] : ['standard']
   const offers = [...ready, 'custom' as const].map((one) => [one, previews[one]] as const)
-  return { speed, offers, chosen, choose }
+  return { speed, offers, chosen: previews[speed], choose }
 }

@@ -1,8 +1,9 @@
-/** The speeds that a monitor's form offers, and the single timings that each stands for. Pure. */
-import { isService, type Kind, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
-import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
+/** The speeds that a monitor's form offers, and their figures. Pure. */
+import { followUpTimes, overdueSMin } from '../../../../common/follow-up.ts'
+import { isService, type Kind } from '../../../../common/monitor-types/kinds.ts'
+import { wishNames } from '../../../core/monitors/settings/wish.ts'
 import { amount } from '../../../core/text/numbers.ts'
-import type { MonitorPreview } from '../../api/resources.ts'
+import type { Monitor, MonitorPreview } from '../../api/resources.ts'
 import type { Values } from '../../forms/values.ts'
 import { seconds } from '../../text/time.ts'
 
@@ -13,7 +14,7 @@ export const speedTexts: Record<Speed, { name: string; about: string }> = {
   quick: { name: 'Quick', about: 'Tests again as soon as a message is late.' },
   classic: { name: 'Classic', about: 'Fewer messages, and tolerates mail that is 10 minutes late.' },
   standard: { name: 'Standard', about: 'A short restart of the server wakes nobody.' },
-  custom: { name: 'Custom', about: 'Set each timing yourself.' },
+  custom: { name: 'Custom', about: 'Set some timings yourself. The others stay automatic.' },
 }
 
 export const timingNames = [
@@ -33,25 +34,40 @@ export const timingsOf = (settings: Values): Values =>
 export const takesPreset = (kind: Kind, { daily_budget }: Values): boolean =>
   !isService(kind) && daily_budget === undefined
 
-/** An interval during an incident that fits the interval of either preset. */
-const presetOpenPeriodS = 300
-
-/**
- * What to ask the preview for. By the API's rule a preset keeps a monitor's own timeouts. The form hides
- * those unless the speed is Custom, so here a preset stands for the defaults of all of them.
- */
-export function settingsToPreview(speed: Exclude<Speed, 'custom'>, kind: Kind): Values {
-  if (speed === 'standard') return restartTolerance(kind)
-  const { timeout_s, slow_s } = monitorTypes[kind].defaults
-  return { preset: speed, timeout_s, slow_s, open_period_s: presetOpenPeriodS }
+/** The form holds only what is set, so an empty field means that the value is derived. */
+export function withoutDerived(monitor: Monitor): Values {
+  const derived: string[] = wishNames.filter((name) => !monitor.set_fields.includes(name))
+  return Object.fromEntries(
+    Object.entries(monitor).filter(([name]) => name !== 'set_fields' && !derived.includes(name)),
+  )
 }
 
-/** A speed is not stored, so a monitor has a speed only if it has every timing of it. */
-export function speedOf(settings: Values, offers: readonly (readonly [Speed, MonitorPreview])[]): Speed {
-  const matching = offers.find(([, offer]) =>
-    timingNames.every((name) => offer.settings[name] === settings[name]),
-  )
-  return matching?.[0] ?? 'custom'
+/** Without the list, a typed value that equals the derived one would stay derived. */
+export const withSetFields = (change: Values, values: Values): Values =>
+  wishNames.some((name) => name in change)
+    ? { ...change, set_fields: wishNames.filter((name) => values[name] !== undefined) }
+    : change
+
+/** Follow-up tests end a test before its timeout, and they wait for a reply that is merely slow. */
+export function timeoutHints(settings: MonitorPreview['settings'] | undefined, overdueS: number | null) {
+  const times = settings?.follow_up
+    ? followUpTimes({ ...settings, overdue_s: overdueS ?? overdueSMin })
+    : null
+  if (times === null)
+    return {
+      timeout_s: `A test that takes longer has failed. ${
+        settings?.follow_up ? 'This is too short for follow-up tests' : 'A shorter one alerts sooner'
+      }`,
+      slow_s: 'A test that takes longer shows as slow, without an alert',
+    }
+  return {
+    timeout_s:
+      `Follow-up tests fail a test after ${seconds(times.timeoutS)} already, so a shorter timeout ` +
+      'alerts no sooner. Greylisted mail gets this long',
+    slow_s:
+      'A test that takes longer shows as slow. Follow-up tests wait a minute more, ' +
+      'so a higher threshold can delay the alert',
+  }
 }
 
 /** `detection_bound_s` is null while the settings are invalid. */

@@ -1,33 +1,60 @@
-/** The single settings that decide how soon a monitor alerts. */
-import { useLayoutEffect, useRef } from 'preact/hooks'
+/** The single settings that decide how soon a monitor alerts. An empty field is derived. */
+import { useRef } from 'preact/hooks'
 import { isService, type Kind } from '../../../../common/monitor-types/kinds.ts'
 import { several } from '../../../core/text/numbers.ts'
-import type { Monitor } from '../../api/resources.ts'
-import { Field, Switch } from '../../forms/fields.tsx'
+import type { MonitorPreview } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { Folded } from '../../forms/layout.tsx'
 import { hasOneHost } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { modeHints } from '../../text/kinds.ts'
+import { modeHints, modeNames } from '../../text/kinds.ts'
+import { seconds } from '../../text/time.ts'
+import { timeoutHints } from './speeds.ts'
 
-/** A budget sets the interval during an incident itself, and leaves no room for follow-up tests. */
-export function TimingFields({ kind, hasBudget }: { kind: Kind; hasBudget: boolean }) {
+/** What applies with the form's present values. Undefined until the preview has answered. */
+type Settings = MonitorPreview['settings'] | undefined
+type Duration = Extract<keyof NonNullable<Settings>, `${string}_s`>
+
+const automatic = (value: string | undefined): string => (value ? `Automatic: ${value}` : 'Automatic')
+const onOrOff = [
+  { id: 'true', name: 'On' },
+  { id: 'false', name: 'Off' },
+]
+
+type Props = { kind: Kind; settings: Settings; overdueS: number | null }
+
+export function TimingFields({ kind, settings, overdueS }: Props) {
   const { values } = useForm()
-  useShorterWithInterval()
+  // A budget sets the interval during an incident itself, and leaves no room for follow-up tests.
+  const hasBudget = values.daily_budget !== undefined
+  const hints = timeoutHints(settings, overdueS)
+  const duration = (name: Duration, hint: string) => (
+    <Field name={name} hint={hint} placeholder={automatic(settings && seconds(settings[name]))} />
+  )
+  const shown = (name: 'mode' | 'follow_up', text: string | undefined) =>
+    automatic(values[name] === undefined ? text : undefined)
   return (
     <>
-      <Field name="period_s" hint="Between two tests from one location, such as 5 min" />
-      <Field name="timeout_s" hint="A test that takes longer has failed. A shorter one alerts sooner" />
-      <Field name="retest_wait_s" hint="From a failed test to the next one" />
-      <Field name="hard_confirm_s" hint="A 550 or a failed login must last this long" />
-      <Field name="slow_s" hint="A test that takes longer shows as slow, without an alert" />
-      {!hasBudget && (
-        <Field name="open_period_s" hint="Decides how soon you hear of the recovery. At most the interval" />
+      {duration('period_s', 'Between two tests from one location, such as 5 min')}
+      {duration('timeout_s', hints.timeout_s)}
+      {duration('retest_wait_s', 'From a failed test to the next one')}
+      {duration('hard_confirm_s', 'A 550 or a failed login must last this long')}
+      {duration('slow_s', hints.slow_s)}
+      {!hasBudget &&
+        duration('open_period_s', 'Decides how soon you hear of the recovery. At most the interval')}
+      {(settings?.vantages !== 1 || values.mode !== undefined) && (
+        <Field
+          name="mode"
+          none={shown('mode', settings && modeNames[settings.mode])}
+          hint={settings ? modeHints[settings.mode] : ''}
+        />
       )}
-      {values.vantages !== 1 && <Field name="mode" hint={modeHints[values.mode as Monitor['mode']]} />}
       {!hasBudget && !isService(kind) && (
-        <Switch
+        <Field
           name="follow_up"
+          options={onOrOff}
+          none={shown('follow_up', settings && (settings.follow_up ? 'on' : 'off'))}
           hint="When a message is late, send more instead of waiting for the timeout"
         />
       )}
@@ -35,48 +62,24 @@ export function TimingFields({ kind, hasBudget }: { kind: Kind; hasBudget: boole
   )
 }
 
-/** The interval during an incident may not exceed the usual one, so it follows a shorter interval. */
-function useShorterWithInterval(): void {
-  const { values, set } = useForm()
-  const { period_s, open_period_s } = values
-  const wanted = useRef(open_period_s)
-  const followed = useRef(open_period_s)
-  if (open_period_s !== followed.current) wanted.current = followed.current = open_period_s
-  useLayoutEffect(() => {
-    if (typeof period_s !== 'number' || typeof wanted.current !== 'number') return
-    followed.current = Math.min(wanted.current, period_s)
-    if (followed.current !== open_period_s) set('open_period_s', followed.current)
-  }, [period_s])
-}
-
-/** `usual`: what applies while the fields are empty. */
-export function LocationFields({ usual }: { usual: Pick<Monitor, 'vantages' | 'quorum'> | undefined }) {
+export function LocationFields({ settings }: { settings: Settings }) {
   const { state } = useSession()
-  const { values, set } = useForm()
-  const { vantages, quorum } = { ...usual, ...values }
-  const isOnlyHost = useRef(hasOneHost(state) && (values.vantages ?? 1) === 1).current
-  const typed = useRef(values.vantages)
-  // One location needs other rules than several, and the user should not have to know them.
-  useLayoutEffect(() => {
-    if (typeof values.vantages !== 'number' || values.vantages === typed.current) return
-    typed.current = values.vantages
-    if (typeof values.quorum === 'number')
-      set('quorum', Math.min(Math.max(values.quorum, 2), values.vantages))
-    if (values.vantages === 1 && values.mode !== undefined) set('mode', 'seed')
-  }, [values.vantages])
+  const { values } = useForm()
+  const isOnlyHost = useRef(hasOneHost(state) && values.vantages === undefined && !values.quorum).current
   if (isOnlyHost) return null
-  const isKnown = typeof vantages === 'number' && typeof quorum === 'number'
-  const agreeing = vantages === 1 ? '' : `, of which ${quorum} must fail`
+  const agreeing = settings?.vantages === 1 ? '' : `, of which ${settings?.quorum} must fail`
   return (
-    <Folded title={isKnown ? `Tested from ${several(vantages, 'location')}${agreeing}` : 'Locations'}>
+    <Folded
+      title={settings ? `Tested from ${several(settings.vantages, 'location')}${agreeing}` : 'Locations'}
+    >
       <Field
         name="vantages"
-        placeholder={String(usual?.vantages ?? '')}
-        hint="Each one sends its own tests"
+        placeholder={automatic(settings?.vantages.toString())}
+        hint="Each one sends its own tests. Leave it empty to follow the probes"
       />
       <Field
         name="quorum"
-        placeholder={String(usual?.quorum ?? '')}
+        placeholder={automatic(settings?.quorum.toString())}
         hint="With 2, a network fault at one location alerts nobody"
       />
     </Folded>

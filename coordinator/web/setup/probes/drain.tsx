@@ -64,19 +64,33 @@ export function DrainPanel({ probe }: { probe: Probe }) {
   )
 }
 
-function Effect({ probe }: { probe: Probe }) {
+export function Effect({ probe }: { probe: Probe }) {
   const { api } = useSession()
   const [cursor, setCursor] = useState('')
   const path = apiUrl('/probes/:id/drain', { id: probe.id, limit: pageSize, cursor })
   return (
     <Loaded of={useLoad(() => api.get(path), path, useRound(reloadMs))} what="the affected monitors">
-      {({ moving, untested, staying, failing_elsewhere, losing_quorum: { count, data, next_cursor } }) => (
+      {({
+        moving,
+        untested,
+        staying,
+        failing_elsewhere,
+        lowering_quorum,
+        losing_quorum: { count, data, next_cursor },
+      }) => (
         <>
           <dl class="probe-facts">
             <Count of="To move" count={moving} />
             <Count of="Nowhere else to go" count={staying} />
             <Count of="Left with too few locations" count={count} />
           </dl>
+          {lowering_quorum > 0 && (
+            <p class="tone-warn strong">
+              The quorum of {several(lowering_quorum, 'monitor')} falls, because too few locations are left.
+              With one location, a second failed test confirms an outage, and a blocked route can look like
+              one. The quorum rises again by itself.
+            </p>
+          )}
           {untested > 0 && (
             <p class="quiet">
               Not yet tested from their next location: {several(untested, 'monitor')}. Each moves once that
@@ -92,8 +106,8 @@ function Effect({ probe }: { probe: Probe }) {
           {count > 0 && (
             <>
               <p class="tone-warn strong">
-                While these probes are out of service, {several(count, 'monitor')} cannot confirm an outage.
-                Such monitors report an outage only as “maybe down”.
+                Without this probe and any that are out of service, {several(count, 'monitor')} cannot confirm
+                an outage. Such monitors report an outage only as “maybe down”.
               </p>
               <ul class="rows">
                 {data.map(({ id, name, locations, quorum }) => (

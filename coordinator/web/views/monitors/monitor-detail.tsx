@@ -40,6 +40,7 @@ import { QuickOffer } from './quick-offer.tsx'
 import { ResponderPanel } from './responder-panel.tsx'
 import { ResultsTable } from './results-table.tsx'
 import { SendingAddressesPanel } from './sending-addresses.tsx'
+import { TimeChanges } from './time-changes.tsx'
 
 const tabs = [
   { id: '', title: 'Summary', View: SummaryTab },
@@ -123,6 +124,7 @@ function AlertsTab({ monitor }: { monitor: Monitor }) {
         </Panel>
         <MaintenancePanel monitor={monitor} />
       </div>
+      <TimeChanges monitor={monitor} />
     </>
   )
 }

@@ -1,52 +1,35 @@
-/** Offers the preset Quick, where that alerts sooner than the monitor's present settings. */
-import { isService } from '../../../../common/monitor-types/kinds.ts'
+/** Offers Quick to a Classic monitor, where that alerts sooner. */
 import { amount } from '../../../core/text/numbers.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { previewChange } from '../../costs/monitors.ts'
 import { ActionError } from '../../parts/panel.tsx'
-import { targetQuery } from '../../setup/monitors/target-query.ts'
 import { useAction, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
 
-function previewPath(monitor: Monitor) {
-  const { id, customer_id, kind, vantages, quorum, mode, hard_confirm_s, retest_wait_s, target } = monitor
-  const kept = { kind, vantages, quorum, mode, hard_confirm_s, retest_wait_s }
-  return apiUrl('/monitors/preview', {
-    ...Object.fromEntries(Object.entries(kept).map(([name, value]) => [name, String(value)])),
-    ...targetQuery(target),
-    escalation_policy_id: monitor.escalation_policy_id ?? undefined,
-    customer_id,
-    monitor_id: id,
-    preset: 'quick',
-  })
-}
-
-export function QuickOffer({ monitor }: { monitor: Monitor }) {
+export function QuickOffer({ monitor: { id, etag, preset, daily_budget } }: { monitor: Monitor }) {
   const { api, mayAct, dispatch } = useSession()
-  const { id, kind, follow_up, daily_budget, period_s, detection_bound_s, vantages, verdicts } = monitor
-  const path = previewPath(monitor)
-  const [preview] = useLoad(() => api.get(path), mayAct && !isService(kind) && !daily_budget ? path : null)
+  const [preview] = useLoad(
+    () => previewChange(api, { monitor_ids: [id], preset: 'quick' }),
+    mayAct && preset === 'classic' && !daily_budget ? `${id} ${etag}` : null,
+  )
   const [doing, start] = useAction(async () => {
     const changed = await api.send('PATCH', apiUrl('/monitors/:id', { id }), { preset: 'quick' })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
   })
-  if (preview.state !== 'ready') return null
-  const { detection_bound_s: boundS, messages_per_day, settings } = preview.value
-  if (boundS === null || boundS >= detection_bound_s || (follow_up && settings.period_s >= period_s))
-    return null
-  const before = seconds(Math.ceil(detection_bound_s))
-  // Both times assume that every location has a probe.
-  const opening =
-    vantages > 1 && verdicts.length < vantages ? `With all ${vantages} locations, alerts` : 'Alerts'
+  const { before, after } = (preset === 'classic' && preview.state === 'ready' && preview.value[0]) || {}
+  if (!after?.detection_bound_s || after.detection_bound_s >= (before?.detection_bound_s ?? 0)) return null
+  const { received, sent } = after.messages_per_day
   return (
     <p class="actions quick-offer">
       <button type="button" class="button" aria-disabled={doing.state === 'busy'} onClick={start}>
-        {follow_up ? 'Test more often' : 'Switch to Quick'}
+        Switch to Quick
       </button>
       <span class="quiet action-note">
-        {opening} within {seconds(Math.ceil(boundS))} instead of {before}, with{' '}
-        {amount(Math.max(messages_per_day.received, messages_per_day.sent))} messages a day
+        Alerts within {seconds(Math.ceil(after.detection_bound_s))} instead of{' '}
+        {seconds(Math.ceil(before?.detection_bound_s ?? 0))}, with {amount(Math.max(received, sent))} messages
+        a day
       </span>
       <ActionError of={[doing]} />
     </p>

@@ -210,4 +210,8 @@ export const doubts: CauseRows<Doubt> = {
     "Add the probe's return address to the [responder](../testing/responder.md) or the forward.",
   ),
   not_in_forward: 'unknown_to_responder',
+  never_passed: row(
+    'probe has never passed',
+    `The server may keep only this probe out. [Allowlist it](${allowlisting}).`,
+  ),
 }

@@ -30,9 +30,13 @@ item fails once tests are skipped. Test less often, or
 the probes reach each other on port 25, or add or repair a reference server. If you monitor
 ${selfCheckDomainsMin} or more domains, the item warns instead of failing, because a test that passes
 at another domain also shows that the probe works.`,
-  return_domains: `A probe's return address is outside the **Domains for probes**, and some responders do not
-reply to it. Give the probe an address below those domains, or add its domain to \`return_domains\` in each
-affected [\`responder.json\`](responder.md).`,
+  return_domains: `Some responders do not reply to a probe, or have not yet. A responder knows only the
+domains that it was installed with. Install it again, or add the domain to \`return_domains\` in its
+[\`responder.json\`](responder.md). The probe then
+[joins the monitor](../operation/probes.md#use-a-new-location) by itself.`,
+  new_locations: `A probe has failed its [trial](../operation/probes.md#use-a-new-location) of some
+monitors, or its mail account has no room for them. It has no vote on them. The item names the reason. To do
+without that location, set the monitor's **Locations**.`,
   forward_mailbox: `Monitors of the type Forward need a
 [forward mailbox](../testing/forward.md#the-forward-mailbox) that the probes can read. Until it works, missing
 forwards cause no alert. Set it up or correct it under **Settings → Forward mailbox**.`,
@@ -52,6 +56,7 @@ gives, or remove the list under **Settings**.`,
 \`timedatectl set-ntp true\` on its host.`,
   provider_limits: `The tests send or receive more messages than
 [Google or Microsoft allows](mail-systems.md#provider-limits) for an account. Past its limit, a monitored
-mailbox looks like an outage, and a probe's account stops its tests. Test less often, or spread the tests over
-more accounts.`,
+mailbox looks like an outage, and a probe's account stops its tests. Mailscout
+[lengthens the intervals](../alerts/timing.md#sending-limits) that nobody has set, and the item also warns
+of that. Lengthen those that were set, or use an account with a higher limit.`,
 } satisfies Partial<Record<ReadinessId, string>>

@@ -109,6 +109,11 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
       This fault opens at once.`,
     todo: 'Look at the monitor now, and tell its owner.',
   },
+  sending_limit: {
+    means:
+      "The [limit](../alerts/timing.md#sending-limits) of a probe's account or of the forward mailbox " +
+      'slows monitors. With one customer, you get it only once an interval exceeds an hour.',
+  },
   sms_exceeded: {
     means:
       'A customer has had more SMS in 24 hours than its [`sms_per_day`](../alerts/sms.md#what-sms-cost).',

@@ -100,7 +100,7 @@ test('a dry run saves nothing, an apply creates everything, and a second one cha
   expect((await list('monitors')).find(({ name }) => name === 'IMAP')).toMatchObject({
     period_s: 120,
     vantages: 3,
-    mode: 'fast',
+    mode: 'seed',
     mail_system_name: 'Main',
     team_policy_id: (await api.operator('GET', '/v1/escalation-policies?customer_id=team')).body.data[0].id,
   })
@@ -169,7 +169,6 @@ test('all errors are reported with their lines, and nothing is saved', async () 
   expect((await apply(broken, [], { PASSWORD: 'x', HOOK: secrets.HOOK })).split('\n')).toEqual([
     expect.stringMatching(/^line 10: steps.0.contacts.0 names no contact: "Tom"/),
     'line 19: the environment variable SIGNING is not set, or is empty',
-    'line 25: open_period_s must be at least 60 in the service level gold',
     'line 28: period_s must be at least 60 in the service level gold',
     'line 32: Vantages is not a known field: did you mean vantages?',
     'line 36: weekly.time_zone must be an IANA time zone like Europe/Berlin',
@@ -185,10 +184,15 @@ test('all errors are reported with their lines, and nothing is saved', async () 
 
 test('a customer and its monitors move to another service level together', async () => {
   const moved = file.replace('service_level: gold', 'service_level: single')
-  expect(await apply(moved)).toContain('period_s must be at least 300')
-  const partial = 'customers: [{ name: Acme, service_level: single }]'
-  expect(await apply(partial)).toContain('Some monitors exceed the limits of single')
-  expect(await apply(moved.replace('period_s: 120', 'period_s: 300'))).toContain('vantages: 3 -> 1')
+  expect(await apply(moved.replace('period_s: 120', 'period_s: 90'))).toContain(
+    'period_s must be at least 300',
+  )
+  expect(await apply(moved)).toContain('service_level: "gold" -> "single"')
+  expect((await list('monitors')).find(({ name }) => name === 'IMAP')).toMatchObject({
+    period_s: 300,
+    vantages: 1,
+  })
+  expect(await apply(await run(['export']))).toMatch(/^No changes/)
   expect(await apply(file.replace('imap.acme', 'mail.acme'))).toContain(
     '"imap.acme.example" -> "mail.acme.example"',
   )

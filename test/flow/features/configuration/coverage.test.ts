@@ -141,7 +141,7 @@ test("apply says the same in a dry run, with a customer's key, and once for moni
   })
   expect(tried.notes).toEqual([
     expect.stringContaining('no escalation policy'),
-    expect.stringMatching(/"E" and 2 more takes up to 27 min 40 s .*period_s: 900.* 9 min\./),
+    expect.stringMatching(/"E" and 2 more takes up to 27 min 40 s .*preset Quick.* 9 min\./),
   ])
   expect((await ask('POST', '/v1/config/apply', config)).body).toEqual({ ...tried, dry_run: false })
 })

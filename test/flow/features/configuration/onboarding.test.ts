@@ -208,7 +208,6 @@ test('a request that waits for the deletion of its customer creates a new one', 
 
 test('a change of service level adjusts all monitors', async () => {
   const { monitors } = await onboard()
-  expect((await send({ service_level: 'small', adjust_monitors: false })).status).toBe(400)
   const { changes } = await onboard({ service_level: 'Small', monitors: [mail] })
   expect(changes).toMatchObject([{ differences: [{ field: 'service_level', to: 'small' }] }])
   for (const { id } of monitors) expect(await get(`monitors/${id}`)).toMatchObject({ period_s: 3600 })

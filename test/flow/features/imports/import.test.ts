@@ -17,7 +17,7 @@ import {
 } from '../../../../coordinator/store/monitors/discoveries.ts'
 import { type Json, startTestApi, type TestApi } from '../../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../../support/coordinator/heavy-work.ts'
-import { nextOf } from '../../../support/coordinator/queues.ts'
+import { assignNext, deriveNext, nextOf } from '../../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../../support/coordinator/settings.ts'
 import { addProbe } from '../../../support/samples/records.ts'
 
@@ -299,8 +299,10 @@ test("with the preset Quick, all rows share the quota of a relay's account", asy
   await settled(id)
   await api.operator('POST', `/v1/imports/${id}/start`)
   expect(await settled(id)).toMatchObject({ state: 'done', preset: 'quick' })
+  while (await assignNext(api.context)) {}
+  while (await deriveNext(api.context)) {}
   const quick = (await list('monitors')).filter(({ follow_up }) => follow_up)
-  expect(quick.map(({ period_s }) => period_s)).toEqual([540, 600, 600])
+  expect(quick.map(({ period_s }) => period_s)).toEqual([600, 600, 600])
 })
 
 test("a row is one mail system with its domain's name, whichever host it shares", async () => {
@@ -377,11 +379,11 @@ test('a domain whose MX is silent for one probe is looked up by another before i
 })
 
 test.each([
-  ['classic', /time to alert \d+ min( \d+ s)?$/, true],
-  ['quick', /time to alert .* if sending limits allow$/, false],
-])('a preview with the preset %s has the time to alert, and notes', async (preset, time, advisesQuick) => {
+  ['', /every 20 min.*time to alert \d+ min( \d+ s)?$/, true],
+  ['&preset=quick', /preset Quick.*time to alert \d+ min( \d+ s)?$/, false],
+])('a preview with the query "%s" has the time to alert, and notes', async (preset, time, advisesQuick) => {
   const csv = 'customer,address,types,contact phone\nTimed,scout@timed.example,round trip,+61412345678'
-  const { rows, obstacles } = await settled((await upload(csv, `?service_level=single&preset=${preset}`)).id)
+  const { rows, obstacles } = await settled((await upload(csv, `?service_level=single${preset}`)).id)
   const [{ details, notes }] = rows
   expect(obstacles.at(-1)).toMatchObject({
     code: 'sms_gateway',
@@ -389,5 +391,5 @@ test.each([
   })
   expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
   expect(notes.join()).toContain('second time')
-  expect(notes.join().includes('With Quick')).toBe(advisesQuick)
+  expect(notes.join().includes('With the preset Quick')).toBe(advisesQuick)
 })

@@ -4,12 +4,14 @@ import { NewCustomer } from '../../../../contract/access/customers.ts'
 import { NewContact } from '../../../../contract/alerting/contacts.ts'
 import { NewPolicy } from '../../../../contract/alerting/escalation-policies.ts'
 import { missing, nodeOf } from '../../../../contract/expectation.ts'
-import type { MonitorSettings } from '../../../../contract/monitors/monitor-settings.ts'
 import { NewMonitor } from '../../../../contract/monitors/monitors.ts'
 import { type Labels, labelLimits } from '../../../../core/access/labels.ts'
 import type { PolicyStep } from '../../../../core/alerting/escalation.ts'
+import { presetOf } from '../../../../core/monitors/settings/derive.ts'
+import { withoutWish } from '../../../../core/monitors/settings/wish.ts'
 import type { Country } from '../../../../core/notifications/sms/phone-numbers.ts'
 import { type FieldError, RequestError } from '../../../../manage/errors.ts'
+import { wishAfter } from '../../../../manage/monitors/wishes.ts'
 import { shownMethods } from '../../../../manage/notifications/destinations.ts'
 import type { ServiceLevel } from '../../../../store/access/service-levels.ts'
 import type { Onboarding } from '../../contract/onboarding.ts'
@@ -19,8 +21,7 @@ import { mergeLabels, mergeTarget } from '../../core/merge.ts'
 import { contactsOf, joinFirstStep, mergeSteps, onboardedPartOf } from '../../core/merge-steps.ts'
 import { digestOf } from '../../core/onboarding-record.ts'
 import type { StoredMethod } from '../../store/snapshot.ts'
-import { type CompareContext, readMethods } from '../compare.ts'
-import { ownSettings } from '../own-settings.ts'
+import { asEntry, type CompareContext, readMethods, type SavedMonitor } from '../compare.ts'
 import { errorsAt } from '../plan.ts'
 import type { Records } from './records.ts'
 
@@ -34,7 +35,8 @@ const methodsMax = nodeOf(NewContact.properties.methods).maxItems ?? 0
 export type AddedMethods = { external_id: string; method_ids: string[] }
 export type Translation = { desired: Desired; errors: FieldError[]; added: AddedMethods[] }
 
-type Around = Omit<CompareContext, 'customer'>
+/** `onlyPolicyId`: null unless the customer has exactly one policy. */
+type Around = Omit<CompareContext, 'customer'> & { onlyPolicyId: string | null }
 type Request = Omit<Onboarding, 'adjust_monitors' | 'responder_system'>
 
 export const listsPolicy = ({ contacts = [], escalation_policy }: Request): boolean =>
@@ -57,9 +59,11 @@ class Translator {
   readonly #customer: Stored | undefined
   readonly #around: CompareContext
   readonly #level: ServiceLevel
+  readonly #onlyPolicyId: string | null
 
   constructor(request: Request, stored: readonly Stored[], records: Records, around: Around) {
     this.#records = records
+    this.#onlyPolicyId = around.onlyPolicyId
     this.#request = request
     this.#stored = stored
     this.#customer = stored.find(({ list }) => list === 'customers')
@@ -219,6 +223,12 @@ class Translator {
     }))
   }
 
+  /** A repeated speed leaves the interval that the customer has set since. */
+  #wish(before: SavedMonitor, { preset, ...given }: NonNullable<Request['monitors']>[number]): Fields {
+    const isOther = preset && preset !== presetOf(before.kind, before.wish, this.#level)
+    return wishAfter(before, this.#level, { ...given, ...(isOther && { preset }) })
+  }
+
   #monitor(path: string, request: NonNullable<Request['monitors']>[number]): Entry {
     const { target, ...settings } = request
     const { id, fields: stored } = this.#find('monitors', request.external_id) ?? {}
@@ -234,17 +244,17 @@ class Translator {
         `was given to the monitor "${stored.name}" by the customer: use another, or take that one over by ` +
           `setting its external_id with PATCH /v1/monitors/${id}`,
       )
-    // Without its defaults, which must follow the settings that they depend on.
-    const held = stored && ownSettings(stored as MonitorSettings, this.#level)
+    const held = stored && asEntry(stored as SavedMonitor, this.#level)
     const heldPolicy = this.#find('escalation_policies', policyExternalId)?.id
     const newPolicy =
       listsPolicy(this.#request) && !heldPolicy ? placeholderOf('escalation_policies', policyPath) : undefined
     // A stored monitor without a policy gets one only once, because the customer may have chosen that.
     const escalation_policy_id =
-      held?.escalation_policy_id ?? newPolicy ?? (held ? null : (heldPolicy ?? null))
+      held?.escalation_policy_id ?? newPolicy ?? (held ? null : (heldPolicy ?? this.#onlyPolicyId))
     const fields: Fields = {
-      ...held,
-      ...given,
+      ...(held
+        ? { ...withoutWish({ ...held, ...given }), ...this.#wish(stored as SavedMonitor, given) }
+        : given),
       escalation_policy_id,
       labels: this.#labels(path, held, given.labels),
     }

@@ -10,6 +10,7 @@ import { found } from '../../../../manage/errors.ts'
 import { coverageOfSaved } from '../../../../manage/monitors/coverage.ts'
 import { type CustomerRow, findCustomer } from '../../../../store/access/customers.ts'
 import { findByExternalId } from '../../../../store/access/external-ids.ts'
+import { findOnlyPolicyId } from '../../../../store/alerting/escalation-policies.ts'
 import { databaseNowMs } from '../../../../store/db/clock.ts'
 import type { Sql } from '../../../../store/db/connection.ts'
 import type { Onboarding } from '../../contract/onboarding.ts'
@@ -27,10 +28,9 @@ import {
   saveRecords,
 } from '../../store/onboarding.ts'
 import { applyConfig, type Snapshot } from '../apply.ts'
-import type { Change, PlanStep } from '../plan.ts'
+import type { Change } from '../plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from '../stored.ts'
 import { listsPolicy, policyExternalId, translate } from './desired.ts'
-import { fillPresets } from './presets.ts'
 import { Records } from './records.ts'
 
 export type OnboardingOutcome = {
@@ -48,49 +48,42 @@ export async function onboard(
   actor: Actor,
   { adjust_monitors = true, ...request }: Omit<Onboarding, 'responder_system'>,
 ): Promise<OnboardingOutcome> {
-  const tx: Tx = { ...given, keepsOperatorContact: true, seesAllCustomers: true }
+  const tx: Tx = { ...given, keepsOperatorContact: true }
   const { sql } = tx
   const knownId = await lockCustomerOf(sql, request.external_id)
-  const moved = knownId && adjust_monitors ? await moveToLevel(tx, actor, knownId, request.service_level) : []
+  const moved = knownId ? await moveToLevel(tx, actor, knownId, request.service_level, adjust_monitors) : []
 
   const saved = await save(tx, actor, knownId, request)
-  const { id } = saved
-  const filled = await fillPresets(tx, request.monitors ?? [], saved)
-  const ofPresets =
-    filled && (await save(tx, actor, id, { external_id: request.external_id, monitors: filled }))
-
-  const { rowsOf } = ofPresets ?? saved
+  const { id, rowsOf } = saved
   const listed = rowsOf('monitors', request.monitors)
   const coverage = await coverageOfSaved(
     tx,
     listed.map((row) => row.id),
   )
   await saved.finish()
-  await ofPresets?.finish()
   return {
     created: knownId === undefined,
     customer: found(await findCustomer(sql, null, id), 'customer'),
     contacts: rowsOf('contacts', request.contacts),
     escalation_policy_id: rowsOf('escalation_policies', [{ external_id: policyExternalId }])[0]?.id ?? null,
     monitors: listed.map((row, index) => ({ ...row, ...found(coverage[index], 'monitor') })),
-    changes: [...moved, ...joinSteps(saved.steps, ofPresets?.steps ?? [])],
+    changes: [...moved, ...saved.steps],
     notes: [
       ...(knownId === undefined ? await notesOnNewCustomers(sql, actor, 1) : []),
       ...saved.notes,
-      ...(ofPresets?.notes ?? []),
       ...coverageNotes(coverage, { namedMax: listed.length }),
     ],
   }
 }
 
-/** Applies the request without its presets, and records what it asked for. */
+/** Applies the request, and records what it asked for. */
 async function save(tx: Tx, actor: Actor, knownId: string | undefined, request: Onboarding) {
   const { sql } = tx
-  const listed = (request.monitors ?? []).map(({ preset: _, ...monitor }) => monitor)
-  const monitors = [...listed, ...(await awaitingPolicy(sql, knownId, request))]
+  const monitors = [...(request.monitors ?? []), ...(await awaitingPolicy(sql, knownId, request))]
   const monitorIds = monitors.map(({ external_id }) => external_id)
-  const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
-  const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.stored) }
+  const onlyPolicyId = knownId === undefined ? null : await findOnlyPolicyId(sql, knownId)
+  const snapshot = await loadOneCustomer(sql, knownId, monitorIds, onlyPolicyId)
+  const around = { context: tx, onlyPolicyId, openSecret: await loadSecrets(tx, snapshot.stored) }
   const records = new Records(knownId === undefined ? [] : await readRecords(sql, knownId, monitorIds))
   const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, records, around)
   const { steps, finish } = await applyConfig(tx, actor, desired, snapshot, { errors })
@@ -109,7 +102,7 @@ async function save(tx: Tx, actor: Actor, knownId: string | undefined, request: 
     added.flatMap(({ method_ids }) => method_ids),
   )
   records.noteRestored(steps)
-  const { stored } = steps.length === 0 ? snapshot : await loadOneCustomer(sql, id, monitorIds)
+  const { stored } = steps.length === 0 ? snapshot : await loadOneCustomer(sql, id, monitorIds, null)
   const newIds = new Map(
     rowsOf('contacts', request.contacts).map((row, index) => [
       placeholderOf('contacts', `contacts.${index}`),
@@ -122,18 +115,7 @@ async function save(tx: Tx, actor: Actor, knownId: string | undefined, request: 
     id,
     records.changed(own, (contactId) => newIds.get(contactId) ?? contactId),
   )
-  return { id, steps, stored: own, rowsOf, notes: records.notes, finish }
-}
-
-/** One change for each object. `later` has only changes of monitors. */
-function joinSteps(first: readonly PlanStep[], later: readonly PlanStep[]): Change[] {
-  const isSame = (a: PlanStep, b: PlanStep) =>
-    a.list === b.list && a.fields.external_id === b.fields.external_id
-  const joined = first.map((step) => {
-    const more = step.action === 'change' ? later.find((one) => isSame(one, step))?.differences : undefined
-    return { ...step, differences: [...step.differences, ...(more ?? [])] }
-  })
-  return [...joined, ...later.filter((step) => !first.some((one) => isSame(one, step)))]
+  return { id, steps, rowsOf, notes: records.notes, finish }
 }
 
 /** Returns the customer's id, if it exists. */
@@ -158,16 +140,27 @@ async function awaitingPolicy(sql: Sql, id: string | undefined, request: Onboard
 }
 
 /** A change of plan must also reach the monitors that the request does not list. */
-async function moveToLevel(tx: Tx, actor: Actor, id: string, level: string | undefined): Promise<Change[]> {
+async function moveToLevel(
+  tx: Tx,
+  actor: Actor,
+  id: string,
+  level: string | undefined,
+  adjust_monitors: boolean,
+): Promise<Change[]> {
   const { name, service_level: from } = found(await findCustomer(tx.sql, null, id), 'customer')
   if (level === undefined || nameKey(level) === nameKey(from)) return []
-  const moved = await changeCustomer(tx, actor, { id, service_level: level, adjust_monitors: true })
+  const moved = await changeCustomer(tx, actor, { id, service_level: level, adjust_monitors })
   const differences = [{ field: 'service_level', from, to: moved.service_level }]
   return [{ action: 'change', list: 'customers', name, customer: null, differences }]
 }
 
 /** Unlike `loadSnapshot`, it has only what onboarding created, and what that refers to. */
-async function loadOneCustomer(sql: Sql, id: string | undefined, externalIds: string[]): Promise<Snapshot> {
+async function loadOneCustomer(
+  sql: Sql,
+  id: string | undefined,
+  externalIds: string[],
+  policyId: string | null,
+): Promise<Snapshot> {
   // The team is no customer, so for a new one only the service levels are loaded.
   const unowned = await loadUnowned(sql, id ?? teamId)
   const nowMs = await databaseNowMs(sql)
@@ -175,6 +168,9 @@ async function loadOneCustomer(sql: Sql, id: string | undefined, externalIds: st
   const load = async (ids: string[]) => (ids.length === 0 ? [] : loadOwned(sql, [id, teamId], nowMs, ids))
   const ownIds = (await readOnboarded(sql, id, externalIds)).map((row) => row.id)
   const own = await load(ownIds)
-  const referenced = new Set(own.flatMap(({ fields }) => referencesIn(fields))).difference(new Set(ownIds))
+  const referenced = new Set([
+    ...own.flatMap(({ fields }) => referencesIn(fields)),
+    ...(policyId ? [policyId] : []),
+  ]).difference(new Set(ownIds))
   return { stored: [...unowned, ...own, ...(await load([...referenced]))], nowMs }
 }
