@@ -74,21 +74,4 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     await ann.see(/^rt@us\.example$/)
     expect(ann.faults).toEqual([])
   })
-
-  test.each([
-    [null, 'Not passed from every location yet'],
-    ['unreachable', 'Ready for a quorum of two'],
-  ])(
-    'a monitor whose third location has the outcome %s is listed once, as "%s"',
-    async (last_outcome, title) => {
-      const waiting_for = [{ probe_id: site.id, probe_name: 'us', last_outcome }]
-      const step = { id: site.id, name: 'IMAP', kind: 'imap', missing_domains: [], waiting_for, vantages: 3 }
-      const json = { return_domains: [], data: [step], next_cursor: null }
-      await ann.page.route(/\/v1\/rollout/, (route) => route.fulfill({ json }))
-      await ann.page.goto('/#/probes')
-      await ann.page.reload()
-      await ann.see('Test from the new locations')
-      expect(await ann.page.locator('.rollout h3').allTextContents()).toEqual([title])
-    },
-  )
 })

@@ -11,10 +11,10 @@ let host: Host
 let browser: Browser
 let url: string
 
-async function openAlertsTab(timing: object, regions?: string[]) {
+async function openAlertsTab(timing: object) {
   const roundTrip = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, retest_wait_s: undefined }
-  const { story, path, monitor } = await beginWithRegions(host, roundTrip, regions)
-  await story.ask('PATCH', path, { vantages: 3, quorum: 2, ...timing })
+  const { story, path, monitor } = await beginWithRegions(host, roundTrip)
+  await story.ask('PATCH', path, { vantages: null, quorum: null, ...timing })
   await story.step(1)
   const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)
   await ann.page.goto(`/#key=${host.api.operatorKey}`)
@@ -22,7 +22,7 @@ async function openAlertsTab(timing: object, regions?: string[]) {
   await ann.press('Mail')
   await ann.tab('Alerts')
   await (await previewed).finished()
-  return { ann, monitor, offer: ann.page.getByRole('button', { name: /Switch to Quick|Test more often/ }) }
+  return { ann, monitor, offer: ann.page.getByRole('button', { name: 'Switch to Quick' }) }
 }
 
 describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
@@ -37,20 +37,15 @@ describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
   })
   afterAll(() => browser.close().finally(() => host.stop()))
 
-  test('lets a Quick monitor with a longer interval test more often, and then disappears', async () => {
-    const { ann, monitor, offer } = await openAlertsTab({ follow_up: true, period_s: 1200 })
-    await ann.see('Alerts within 9 min instead of 10 min 40 s, with 288 messages a day')
-    await ann.look('quick-offer')
-    await ann.press('Test more often')
+  test('switches a Classic monitor, which then lists the change', async () => {
+    const { ann, monitor, offer } = await openAlertsTab({ period_s: null })
+    await ann.see('Alerts within 9 min instead of 27 min 40 s, with 288 messages a day')
+    await ann.press('Switch to Quick')
     await offer.waitFor({ state: 'detached' })
     expect(await monitor()).toMatchObject({ period_s: 900, detection_bound_s: 540 })
+    await ann.see('Changes of the time to alert')
+    await ann.look('time-changes')
     expect(ann.faults).toEqual([])
-    await ann.page.close()
-  })
-
-  test('says that its times need all locations, if one has no probe', async () => {
-    const { ann } = await openAlertsTab({ follow_up: true, period_s: 1200 }, ['Frankfurt', 'Oregon'])
-    await ann.see(/^With all 3 locations, alerts within 6 min 30 s instead of 10 min 40 s/)
     await ann.page.close()
   })
 

@@ -50,11 +50,7 @@ export const discoverySteps: Steps = {
     await ann.fill({ Locations: '1' })
     await ann.press('Save', 'Save anyway')
     await ann.see('Uptime, 30 d')
-    await ann.press('Probes')
-    await ann.see('Ready for a quorum of two')
-    await ann.press('Use a quorum of two')
-    await ann.see('Quorum of two set for 1 monitor.')
-    await ann.press('Overview', 'Submission mail.bücher.example', 'Edit monitor', 'Delete', 'Delete now')
+    await ann.press('Edit monitor', 'Delete', 'Delete now')
     await ann.see('Acme mail is up')
   },
 
@@ -72,8 +68,7 @@ export const discoverySteps: Steps = {
     await ann.press('Next')
     await ann.see('100 outside recipients a day')
     await ann.look('discovery-quota')
-    await ann.page.getByRole('button', { name: /^Use an interval of/ }).click()
-    await ann.see('90 messages a day')
+    await ann.see('86 messages a day')
 
     await ann.press('Overview', 'Acme mail', 'Edit monitor')
     await ann.fill({ 'Test address': `scout@${tenant}` })

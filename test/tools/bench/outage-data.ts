@@ -12,9 +12,9 @@ const passesPerLocation = 5
 /** Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. */
 export async function addOutageData(
   sql: SqlPool,
-  size: { monitors: number; customers: number },
+  size: { monitors: number; customers: number; probes?: number },
 ): Promise<Enrolled[]> {
-  const probes = await enrolProbes(sql, 3)
+  const probes = await enrolProbes(sql, size.probes ?? 3)
   await addPeople(sql, size)
   await addPasses(sql, probes)
   return probes
@@ -28,7 +28,8 @@ async function addPeople(sql: Sql, counts: { monitors: number; customers: number
   await sql`
     update monitors
     set target = jsonb_build_object('address', id || '@mail.' || customer_id || '.example'),
-      retest_wait_s = ${retestWaitS}, hard_confirm_s = 0`
+      retest_wait_s = ${retestWaitS}, hard_confirm_s = 0,
+      wish = ${sql.json({ retest_wait_s: retestWaitS, hard_confirm_s: 0 })}`
   await sql`insert into contacts (customer_id, id, name) select id, id, 'On call' from escalation_policies`
   await sql`
     insert into contact_methods (customer_id, id, contact_id, kind, address)

@@ -36,7 +36,7 @@ export type Scene = {
 
 /** The results have as many partitions as in an old installation. */
 export async function withScene<T>(
-  size: { monitors: number; customers: number },
+  size: Parameters<typeof addOutageData>[1],
   play: (scene: Scene) => Promise<T>,
 ): Promise<T> {
   const alertedMs = new Map<string, number>()

@@ -1,4 +1,5 @@
 /** Every benchmark, by the name of its row. */
+import { benchAddedProbe } from './added-probe.ts'
 import { benchAggregateReports } from './aggregate-reports.ts'
 import { benchApply } from './apply.ts'
 import { benchAssignments } from './assignments.ts'
@@ -56,6 +57,7 @@ export const usual: Record<string, Bench> = {
   'mass-outage': benchMassOutage,
   'provider-outage': benchProviderOutage,
   'huge-outage': benchHugeOutage,
+  'added-probe': benchAddedProbe,
   'safety-net': benchSafetyNet,
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,

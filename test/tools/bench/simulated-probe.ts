@@ -18,12 +18,14 @@ import { sized } from './size.ts'
 
 export type Enrolled = { id: string; key: KeyPair }
 
-export async function enrolProbes(sql: Sql, count: number): Promise<Enrolled[]> {
+export async function enrolProbes(sql: Sql, count: number, first = 0): Promise<Enrolled[]> {
   const probes = Array.from({ length: count }, () => ({ id: uuidv7(runtime), key: createKeyPair() }))
-  for (const [n, { id, key }] of probes.entries())
+  for (const [place, { id, key }] of probes.entries()) {
+    const n = first + place
     await sql`
       insert into probes (id, name, region, public_key, key_id, return_address, version, enrolled_at)
       values (${id}, ${`probe-${n}`}, ${`r${n}`}, ${key.x}, ${key.kid}, ${`rt@r${n}.example`}, ${version}, now())`
+  }
   return probes
 }
 
@@ -33,7 +35,8 @@ export async function loadAssignments(sql: Sql, groups = 1): Promise<void> {
     insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
       epoch_ms, plan)
     select customer_id, gen_random_uuid(), m.id, p.id, 1,
-      (p.n + abs(hashtext(m.id::text) / 1000)) % 3 * period_s * 1000 / 3, 0, extract(epoch from epoch_at) * 1000,
+      (p.n + abs(hashtext(m.id::text) / 1000)) % vantages * period_s * 1000 / vantages, 0,
+      extract(epoch from epoch_at) * 1000,
       (select jsonb_strip_nulls(to_jsonb(plan)) from (select m.id as monitor_id, ${planColumns(sql)}) plan)
     from monitors m
     join (select id, row_number() over (order by id) - 1 as n from probes) p

@@ -242,7 +242,6 @@ describe('one host without port 25', { skip }, () => {
           await anna.see('Fixed on the host.', 60_000)
         }
         await anna.see('Responders to update')
-        await anna.press('Test from the new locations')
         const fromNew = async (outcome: string) =>
           new Set(
             (await results(names.roundTrip))
@@ -254,13 +253,7 @@ describe('one host without port 25', { skip }, () => {
         assert.equal((await monitor(names.roundTrip)).decision, 'up')
 
         installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
-        await anna.press('Test from the new locations')
-        await anna.page
-          .getByText('Not passed from every location yet')
-          .waitFor({ state: 'detached', timeout: 90_000 })
-        await anna.look('quorum-offer')
-        await anna.press('Use a quorum of two')
-        await anna.see('Quorum of two set for 4 monitors.')
+        await anna.press('Overview', names.roundTrip, 'Test now')
         await until(
           'all monitors to pass from three locations',
           async () =>

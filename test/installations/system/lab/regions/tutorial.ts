@@ -191,13 +191,9 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
         await anna.see(/^Ready$/, namedMs)
       })
 
-    step('the monitor gets a quorum without a visit to its mail server', async ({ anna, hosts }) => {
-      await anna.press('Probes', 'Test from the new locations')
-      await anna.page
-        .getByText('Not passed from every location yet')
-        .waitFor({ state: 'detached', timeout: namedMs })
-      await anna.press('Use a quorum of two')
+    step('the monitor gets a quorum by itself', async ({ anna, hosts }) => {
       await passing(3)
+      assert.equal((await api<{ quorum: number }>(`monitors/${monitorId}`)).quorum, 2)
       await anna.page.goto(`/#/monitors/${monitorId}`)
       await anna.press('Setup')
       assert.ok((await anna.copy('IP addresses')).includes(hosts.west.address))
