@@ -60,7 +60,7 @@ const percentile = (percent: number, example: number) =>
   field(orNull(Num), `The ${percent}th percentile duration of passed tests; null if none passed`, example)
 const figures = {
   tests: field(Int, 'The number of tests started', 9),
-  failed: field(Int, 'How many of them failed, not counting `blocked` and `not_run`', 3),
+  failed: field(Int, 'How many of them failed, not counting `blocked`, `not_run` and trials', 3),
   p50_ms: percentile(50, 4095),
   p95_ms: percentile(95, 5791.6),
   p99_ms: percentile(99, 5791.6),

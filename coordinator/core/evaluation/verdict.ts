@@ -67,6 +67,8 @@ export type TestWithVerdict = TestFact & TestVerdict
 export type LocationContext = {
   /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
   passed_ms: number | null
+  /** When the probe's return address last changed, or null if it never did. */
+  address_since_ms?: number | null
   /**
    * The start of its first pass of this target, from its present host and with its present return address.
    * Null if there is none. Earlier tests are a trial.
@@ -120,7 +122,9 @@ export function verdictOf(
   if (test.outcome === 'deferred' && !isAboutUser && !isKnownSender(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   const isTrial = !hasJoined(test.started_ms, context)
-  if (isTrial && has_responder && test.outcome === 'timeout')
+  // The responder knows the address of a probe that has only got another host.
+  const wasAnswered = passed_ms !== null && passed_ms >= (context.address_since_ms ?? 0)
+  if (isTrial && has_responder && !wasAnswered && test.outcome === 'timeout')
     return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (isTrial && !is_last_resort) return { verdict: 'abstain', reason: 'not_joined' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }

@@ -12,7 +12,7 @@ export type Figures = { tests: number; failed: number } & Record<
 /** `slowest_ms`: the slowest passing test, or null in old roll-ups. */
 export type Sample = { histogram: Histogram; slowest_ms: number | null }
 
-const withoutVote = ['blocked', 'not_run']
+const withoutVote = ['blocked', 'not_run', 'trial']
 
 export function sumOf(samples: readonly Sample[]): Sample {
   const sum = new Map<string, number>()

@@ -43,6 +43,7 @@ export type Draft = Test & {
 
 export type Derivation = {
   settings: Derived & Basis
+  is_troubled: boolean
   /** What saving it does to other monitors, and the limits that it exceeds. */
   warnings: () => SettingWarning[]
 }
@@ -104,6 +105,7 @@ export async function deriveAll(
         wanted_period_s,
         slowed_by: (isSlowed && share?.slowed_by) || null,
       },
+      is_troubled: stored?.is_troubled === true,
       warnings: () => (sender ? sharingWarnings({ ...sender, ...settings }, allowances, own) : []),
     }
   })

@@ -59,8 +59,10 @@ export function timingErrors(
   const isAsked = period_s !== undefined || open_period_s !== before.open_period_s
   if (isAsked && open_period_s && open_period_s > intervalS)
     errors.push(limitError('open_period_s', { code: 'above_interval', params: { limit_s: intervalS } }))
-  if (quorum && quorum > (vantages ?? level.vantages))
-    error('quorum', `must be at most vantages (${vantages ?? level.vantages}), the number of locations`)
+  // A quorum that was set before the level was lowered is held to the limit.
+  const quorumMax = vantages ?? Math.max(level.vantages, before.quorum === quorum ? (quorum ?? 0) : 0)
+  if (quorum && quorum > quorumMax)
+    error('quorum', `must be at most vantages (${quorumMax}), the number of locations`)
   if (quorum === 1 && (vantages ?? 1) > 1)
     error('quorum', 'must be at least 2 when there are several locations')
   if (vantages === 1 && (mode ?? 'seed') !== 'seed')

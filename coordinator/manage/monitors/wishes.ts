@@ -52,16 +52,16 @@ export type Settled<Monitor> = {
   warnings: () => SettingWarning[]
 }
 
+const asksForOtherSettings = (before: Described, after: Described): boolean =>
+  !isDeepStrictEqual([before.wish, before.daily_budget], [after.wish, after.daily_budget])
+
 /** Whether the change touches anything that the settings are derived from. */
 export const needsDerivation = (before: Described, after: Described): boolean =>
-  !isDeepStrictEqual(
-    [before.wish, before.daily_budget, before.target],
-    [after.wish, after.daily_budget, after.target],
-  )
+  asksForOtherSettings(before, after) || !isDeepStrictEqual(before.target, after.target)
 
 /**
  * Derives the monitors together, so that they share their limits evenly. One with another name or policy
- * keeps its settings, also during an incident.
+ * keeps its settings. During an incident, so does one with another target or password.
  */
 export async function settle<Monitor extends Described & MonitorKey>(
   tx: Pick<Tx, 'sql' | 'settings'>,
@@ -76,9 +76,12 @@ export async function settle<Monitor extends Described & MonitorKey>(
   const { derived } = drafts.length === 0 ? { derived: [] } : await deriveAll(tx, drafts)
   const byMonitor = new Map(due.map((one, index) => [one, derived[index]]))
   return wanted.map((one) => {
-    const { settings = derivedOf(found(one.before, 'monitor')), warnings = () => [] } =
-      byMonitor.get(one) ?? {}
-    return { monitor: { ...one.monitor, ...settings }, warnings }
+    const { before, monitor } = one
+    const derivation = byMonitor.get(one)
+    const isHeld = derivation?.is_troubled && before && !asksForOtherSettings(before, monitor)
+    const { settings = derivedOf(found(before, 'monitor')), warnings = () => [] } =
+      (!isHeld && derivation) || {}
+    return { monitor: { ...monitor, ...settings }, warnings }
   })
 }
 

@@ -51,6 +51,7 @@ export function mayIgnore(sql: Sql, address: Part, named: readonly string[]): Pa
       select from probes q
       where ${isWithin(sql, domainOf(address), domainOf(sql`q.return_address`))}
         and (greatest(q.enrolled_at, q.return_address_since) <= m.created_at and not m.trials ? q.id::text
+            and (q.retired_at < m.created_at) is not true
           or ${lastPassOf(sql, 'q')} is not null)))))`
 }
 

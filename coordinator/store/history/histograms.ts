@@ -8,7 +8,7 @@ import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 import { outcomesBetween } from './result-rows.ts'
 import { rollupsIn, weeksOrDaysIn } from './rollup-rows.ts'
-import { binOf, passedMs } from './rollups.ts'
+import { monitorBinOf, passedMs } from './rollups.ts'
 
 export type Tested = { monitor_id: string; start_ms: number; samples: (Sample & { probe_id: string })[] }
 
@@ -58,7 +58,7 @@ export async function readTested(
         jsonb_build_object(probe_id, max(slowest))
       from (
         select date_bin(${step_ms} * interval '1 millisecond', started_at, 'epoch') as at, probe_id,
-          ${binOf(sql)} as bin, count(*), max(${passedMs(sql)}) as slowest
+          ${monitorBinOf(sql)} as bin, count(*), max(${passedMs(sql)}) as slowest
         from ${outcomesBetween(sql, results.start_ms, results.end_ms)} r
         group by 1, 2, 3) bins
       group by at, probe_id) t`

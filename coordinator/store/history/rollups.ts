@@ -71,6 +71,18 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
 export const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
 
+/**
+ * The same for a monitor's figures and a row `r`. A failure is a trial if another probe had joined the
+ * monitor by then, and this probe had not.
+ */
+export const monitorBinOf = (sql: Sql): Part => sql`case when ${isPassed(sql, 'r')} then ${binOf(sql)}
+  when (
+    select bool_and(j.key <> r.probe_id::text)
+    from monitors its, jsonb_each_text(its.joined) j
+    where its.customer_id = r.customer_id and its.id = r.monitor_id
+      and to_timestamp(j.value::float8 / 1000) < r.started_at) then 'trial'
+  else ${binOf(sql)} end`
+
 /** The duration of a row `r` of `results`, if it passed. */
 export const passedMs = (sql: Sql): Part => sql`case when ${isPassed(sql, 'r')} then r.rtt_ms end`
 
@@ -99,7 +111,7 @@ const writeHours = (sql: Sql, results: Part) =>
     sql,
     'hour',
     sql`
-      select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count,
+      select customer_id, monitor_id, started_at as at, probe_id, ${monitorBinOf(sql)} as bin, 1 as count,
         ${passedMs(sql)} as slowest, ${coverageOfResult(sql)} as covered
       from ${results} r`,
   )

@@ -64,7 +64,8 @@ wishes as (
       when follow_up and period_s in (
         select greatest(period_min_s, least(1200, 300 * vantages / n)) from generate_series(1, vantages) n)
         then null
-      when may_be_limited and period_s % 60 = 0 and period_s between 300 and 3600 then null
+      when may_be_limited and period_s % 60 = 0 and
+        period_s between 300 and case when vantages < 3 then 3600 else usual_period_s end then null
       else period_s end,
     'timeout_s', nullif(timeout_s, case when is_mail then 600 else 10 end),
     'slow_s', nullif(slow_s, case when is_mail then 120 else 2 end),
@@ -79,13 +80,17 @@ wishes as (
   from facts)
 update monitors m set wish = w.wish,
   wanted_period_s = case when w.is_mail and not w.wish ? 'period_s' then m.period_s end,
-  -- The locations that have passed have joined.
+  -- The locations that have passed have joined. A paused monitor has no assignments.
   counted_probes = array(
-    select distinct a.probe_id from assignments a
-    where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null and exists (
-      select from results r
-      where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = a.probe_id
-        and r.outcome in ('ok', 'slow') offset 0))
+    select p.id from probes p
+    where p.retired_at is null
+      and (m.pause is not null or p.id in (
+        select a.probe_id from assignments a
+        where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null))
+      and (
+        select true from results r
+        where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = p.id
+          and r.outcome in ('ok', 'slow') limit 1))
 from wishes w where m.customer_id = w.customer_id and m.id = w.id;
 
 -- Its monitors started with one location, because the quorum did not follow the probes.

@@ -40,8 +40,10 @@ export const levelOfMonitor = (sql: Sql): Part => sql`coalesce((
   from customers c join service_levels l on l.id = c.service_level_id where c.id = m.customer_id),
   '{"vantages": 1, "quorum": 1, "mode": "seed", "period_min_s": 1}')`
 
+/** The trial of a replaced host is left out, because whatever fails there is a fault to repair. */
 const factColumns = (sql: Sql): Part => sql`
-  m.counted_probes, m.locations, m.wanted_period_s, m.slowed_by, m.joined, m.trials,
+  m.counted_probes, m.locations, m.wanted_period_s, m.slowed_by, m.joined,
+  m.trials - array(select id::text from probes where host_since > m.created_at) as trials,
   s.watched_since is null and (s.decision = 'pending') is not false as is_new,
   (${isTroubled(sql)}) is true as is_troubled, m.pause is not null or m.deleted_at is not null as is_idle,
   ${assignedProbeIds(sql)} as assigned_probes, ${routeHosts(sql)} as mx`

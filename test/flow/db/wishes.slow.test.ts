@@ -24,6 +24,11 @@ const rows: [string, object, object][] = [
     { ...quick, period_s: 600, target: { address: 'a@gmail.com' } },
     { preset: 'quick' },
   ],
+  [
+    'Quick, slower than any limit made it',
+    { ...quick, period_s: 1800, target: { address: 'a@gmail.com' } },
+    { preset: 'quick', period_s: 1800 },
+  ],
   ['a service check by API', imap, {}],
   ['a service check from the dashboard', { ...imap, retest_wait_s: 75 }, {}],
   ['a budget', { kind: 'outgoing', daily_budget: 50, period_s: 14_400, open_period_s: 14_400 }, {}],

@@ -145,6 +145,12 @@ describe('a value', () => {
   })
 })
 
+test('a quorum that a lower level does not allow hinders no other edit', async () => {
+  const { id, customer_id } = await (await addCustomer()).create({ ...roundTrip, quorum: 4 })
+  await ask('PATCH', `customers/${customer_id}`, { service_level: 'standard' })
+  expect(await ask('PATCH', `monitors/${id}`, { name: 'Other' })).toMatchObject({ quorum: 3 })
+})
+
 test('an export has only the wish, and applying it changes nothing', async () => {
   const customer = await addCustomer()
   await customer.create({ ...roundTrip, preset: 'quick', timeout_s: 600, escalation_policy_id: null })

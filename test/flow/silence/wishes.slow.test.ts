@@ -69,12 +69,13 @@ describe('two probes are added before the responder knows them', () => {
   })
 
   test('after its update they join, with the same mail a day and no lost mail', async () => {
-    const { story, server, shown, alerts, item, reasons } = await add()
+    const { story, server, shown, alerts, item, reasons, path } = await add()
     server.allows = undefined
     expect(await story.pass(40, 2)).toEqual([])
     expect(await shown()).toMatchObject({ vantages: 3, quorum: 2, messages_per_day: { sent: 288 } })
     expect(await story.admin`select from missing_messages where status <> 'excluded'`).toHaveLength(0)
     expect([await reasons(), (await item('return_domains')).status]).toEqual([['locations'], 'ok'])
+    expect(await story.ask('GET', `${path}/history`)).toMatchObject({ failed: 0 })
     server.isUp = false
     expect(await alerts(30)).toEqual(['DOWN'])
     expect(await story.admin`select quorum from incidents`).toMatchObject([{ quorum: { needed: 2 } }])
@@ -101,6 +102,24 @@ test.each([
   Object.assign(story.probes[0] ?? {}, { isOnline: false })
   server.isUp = false
   expect(await alerts(30)).toEqual([alert])
+})
+
+test('an outage just after the only host was replaced gives MAYBE DOWN', async () => {
+  const { story, server, alerts } = await begin(['eu'])
+  server.isUp = false
+  await story.admin`update probes set host_since = now()`
+  expect(await alerts(40)).toEqual(['MAYBE DOWN'])
+})
+
+test('probes that a monitor has never let in give it no quorum when its own is retired', async () => {
+  const { story, server, shown } = await begin(['eu'], imap)
+  server.allows = ['eu']
+  for (const region of ['us', 'ap']) await story.addProbe(region)
+  await story.pass(2)
+  await story.ask('DELETE', `probes/${story.probes.shift()?.id}`)
+  server.allows = ['us']
+  await story.pass(30, 2)
+  expect(await shown()).toMatchObject({ decision: 'up', vantages: 1, quorum: 1 })
 })
 
 test('the quorum stays while a probe is offline, and falls only while it is out of service or retired', async () => {
@@ -133,7 +152,7 @@ test('a level that changes during an incident applies after it, and a set value 
   await story.pass(12, 2)
   await story.ask('PATCH', level, { period_min_s: 900 })
   await story.pass(4, 2)
-  await story.ask('PATCH', path, { name: 'renamed' })
+  await story.ask('PATCH', path, { name: 'renamed', target: { host: 'acme.example', verify_tls: false } })
   expect(await shown()).toMatchObject({ decision: 'down', period_s: 360 })
   server.isUp = true
   await story.pass(14, 2)
@@ -163,7 +182,7 @@ describe('a Gmail account', () => {
       await story.pass(1)
     }
     expect(await periodsOf(story)).toEqual([600, 600, 600])
-    expect(notes.join()).toContain('slows 2 other monitors to an interval of 10 min')
+    expect(notes.join()).toContain('and slows other monitors to an interval of 10 min')
     expect((await story.pass(8)).join()).toMatch(/operator: MAILSCOUT FAULT.*slows 3 monitors/)
     for (const { id } of (await monitorsOf(story)).slice(1)) await story.ask('DELETE', `monitors/${id}`)
     await story.pass(1)

@@ -45,9 +45,13 @@ export function sharingWarnings(
   const byCode = Map.groupBy(exceeded, ({ holder }) => excessCodes[holder.kind])
   return [
     ...[...byCode.values()].flatMap((alike) => alike.slice(0, 1).map((one) => excessWarning(own, one))),
-    ...slowsOthers(used, saved),
+    ...slowsOthers(own, used, saved),
   ]
 }
+
+/** A customer learns nothing about the number or the mail of other customers' monitors. */
+const isOwn = ({ customer_id }: Sender, { claims }: Allowance): boolean =>
+  claims.every(({ sender }) => sender.customer_id === customer_id)
 
 function excessWarning(own: Sender, allowance: Allowance): SettingWarning {
   const { holder, quota, claims, floor_s } = allowance
@@ -61,7 +65,8 @@ function excessWarning(own: Sender, allowance: Allowance): SettingWarning {
     period_s === null || own.wanted_period_s !== null
       ? 'This monitor does not fit: it needs an account with a higher limit, or the others longer intervals.'
       : `An interval of ${interval(period_s)} or longer fits.`
-  const demand = `${holderNames[holder.kind]} would have to take ${count(total)} messages a day${share}`
+  const demanded = isOwn(own, allowance) ? `${count(total)} messages a day${share}` : 'more'
+  const demand = `${holderNames[holder.kind]} would have to take ${demanded}`
   return {
     code: excessCodes[holder.kind],
     text: `${quota.rule}, but ${demand}. ${remedy}`,
@@ -69,20 +74,21 @@ function excessWarning(own: Sender, allowance: Allowance): SettingWarning {
   }
 }
 
-function slowsOthers(used: readonly Allowance[], saved: ReadonlySet<string>): SettingWarning[] {
+function slowsOthers(own: Sender, used: readonly Allowance[], saved: ReadonlySet<string>): SettingWarning[] {
   const [worst] = used
-    .map(({ holder, claims, floor_s }) => ({
-      holder,
-      periodsS: claims.flatMap((claim) => {
-        const periodS = periodUnder(claim, floor_s)
+    .map((allowance) => ({
+      ...allowance,
+      periodsS: allowance.claims.flatMap((claim) => {
+        const periodS = periodUnder(claim, allowance.floor_s)
         return periodS > claim.sender.period_s && !saved.has(claim.sender.id) ? periodS : []
       }),
     }))
     .toSorted((a, b) => b.periodsS.length - a.periodsS.length)
   if (worst === undefined || worst.periodsS.length === 0) return []
   const longestS = worst.periodsS.reduce((a, b) => Math.max(a, b))
+  const others = isOwn(own, worst) ? several(worst.periodsS.length, 'other monitor') : 'other monitors'
   const text =
     `This monitor shares the sending limit of ${holderNames[worst.holder.kind]}, and slows ` +
-    `${several(worst.periodsS.length, 'other monitor')} to an interval of ${interval(longestS)}.`
+    `${others} to an interval of ${interval(longestS)}.`
   return [{ code: 'slows_others', text, period_s: null }]
 }

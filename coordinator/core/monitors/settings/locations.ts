@@ -30,7 +30,7 @@ const isSetUpFor = ({ abilities = null, impairments = [] }: KnownProbe, test: Te
 
 export function countLocations(monitor: LocatedMonitor, probes: readonly KnownProbe[]): Locations {
   const { counted_probes: before, is_new, joined, trials } = monitor
-  const startsAfresh = is_new || before.length === 0
+  const startsAfresh = is_new || (before.length === 0 && monitor.locations === 0)
   const counted = probes.filter(
     (probe) =>
       probe.probe_id in joined ||
