@@ -20,9 +20,9 @@ const quick = (name = 'acme') => ({
 })
 const imap = { name: 'acme', period_s: undefined, target: { host: 'acme.example' } }
 
-async function begin(regions: string[], monitor: object = quick()) {
+async function begin(regions: string[], monitor: object = quick(), service_level = 'standard') {
   const story = await Story.begin(host, regions)
-  const onboarded = await story.onboard('Acme', [monitor], { service_level: 'standard' })
+  const onboarded = await story.onboard('Acme', [monitor], { service_level })
   const path = `monitors/${onboarded.monitors[0].id}`
   await story.pass(1)
   return {
@@ -45,6 +45,16 @@ test('with one probe, a standard customer gets DOWN, and the time for one locati
   server.isUp = false
   expect(await alerts(30)).toEqual(['DOWN'])
   expect(onboarded.monitors).toMatchObject([{ vantages: 1, detection_bound_s: 510 }])
+})
+
+test('with one probe, a re-test confirms even if several locations and Fast are set', async () => {
+  const { story, server } = await begin(['eu'], { ...imap, vantages: 3, mode: 'fast' }, 'premium')
+  server.isUp = false
+  await story.pass(6)
+  const [{ tests }] = await story.admin<[{ tests: number }]>`
+    select count(*) as tests from results
+    where outcome <> 'ok' and started_at < (select down_at from incidents)`
+  expect(tests).toBeGreaterThan(1)
 })
 
 describe('two probes are added before the responder knows them', () => {
