@@ -88,7 +88,7 @@ export function Effect({ probe }: { probe: Probe }) {
             <p class="tone-warn strong">
               The quorum of {several(lowering_quorum, 'monitor')} falls, because too few locations are left.
               With one location, a second failed test confirms an outage, and a blocked route can look like
-              one. The quorum rises again by itself.
+              one. The quorum rises again once there are enough locations.
             </p>
           )}
           {untested > 0 && (

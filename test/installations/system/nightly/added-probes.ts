@@ -1,6 +1,6 @@
 /**
  * A provider starts with one probe and the billing guide's request, and adds two probes later. All timings
- * are the defaults. It takes half an hour, so it runs only when named.
+ * are the defaults. It takes 20 to 30 minutes, so it runs only when named.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -45,9 +45,9 @@ test('a monitor follows from one probe to three', { timeout: 48 * minuteMs }, as
   await add('eu')
 
   const address = on.addUser('scout')
-  type Onboarded = { id: string; monitors: { id: string }[] }
-  const customer = await api.post<Onboarded>('/v1/customers/onboard', guidesRequest(address))
-  const id = customer.monitors[0]?.id ?? assert.fail('no monitor')
+  type Onboarded = { customer: { id: string }; monitors: { id: string }[] }
+  const { customer, monitors } = await api.post<Onboarded>('/v1/customers/onboard', guidesRequest(address))
+  const id = monitors[0]?.id ?? assert.fail('no monitor')
   const watched = new Watched({ api, sms: lab.sms, id, user: 'scout', address, on, phones: [ann] })
   const shown = () => api.get<Monitor>(`/v1/monitors/${id}`)
   const bundle = lab.share(await buildResponder(join(lab.directory, 'mailscout-responder.cjs')))
@@ -89,6 +89,7 @@ test('a monitor follows from one probe to three', { timeout: 48 * minuteMs }, as
   const yesterday = new Date(Date.now() - dayMs).toISOString().slice(0, 10)
   const report = await api.get<{ lost_messages: number }>(`/v1/reports/${customer.id}?first_day=${yesterday}`)
   assert.equal(report.lost_messages, 0)
+  t.diagnostic(`messages a day: ${JSON.stringify(after.messages_per_day)}`)
   assert.deepEqual(
     (await watched.incidents()).map(({ kind }) => kind),
     ['down', 'down'],

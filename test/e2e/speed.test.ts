@@ -1,4 +1,4 @@
-/** The offer of the preset Quick on a monitor's Alerts tab. Set SCREENSHOTS to a folder to save the pages. */
+/** How the dashboard shows a monitor's speed and what it follows. Set SCREENSHOTS to a folder to save the pages. */
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { webDirectory } from '../../scripts/build-web.ts'
@@ -11,21 +11,21 @@ let host: Host
 let browser: Browser
 let url: string
 
-async function openAlertsTab(timing: object) {
+async function openAlertsTab(timing: object, regions?: string[]) {
   const roundTrip = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, retest_wait_s: undefined }
-  const { story, path, monitor } = await beginWithRegions(host, roundTrip)
+  const { story, path, server, monitor } = await beginWithRegions(host, roundTrip, regions)
   await story.ask('PATCH', path, { vantages: null, quorum: null, ...timing })
   await story.step(1)
   const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)
   await ann.page.goto(`/#key=${host.api.operatorKey}`)
-  const previewed = ann.page.waitForResponse(/monitors\/preview/)
+  const previewed = 'preset' in timing ? null : ann.page.waitForResponse(/monitors\/preview/)
   await ann.press('Mail')
   await ann.tab('Alerts')
-  await (await previewed).finished()
-  return { ann, monitor, offer: ann.page.getByRole('button', { name: 'Switch to Quick' }) }
+  await (await previewed)?.finished()
+  return { ann, story, server, monitor, offer: ann.page.getByRole('button', { name: 'Switch to Quick' }) }
 }
 
-describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
+describe.skipIf(chromiumPath === undefined)("a monitor's speed", () => {
   beforeAll(async () => {
     host = await startHost({ webRoot: webDirectory })
     // The dashboard takes the time from this header.
@@ -37,7 +37,7 @@ describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
   })
   afterAll(() => browser.close().finally(() => host.stop()))
 
-  test('switches a Classic monitor, which then lists the change', async () => {
+  test('Quick is offered to a Classic monitor, which then lists the change', async () => {
     const { ann, monitor, offer } = await openAlertsTab({ period_s: null })
     await ann.see('Alerts within 9 min instead of 27 min 40 s, with 288 messages a day')
     await ann.press('Switch to Quick')
@@ -49,11 +49,40 @@ describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
     await ann.page.close()
   })
 
-  test('is not made for a monitor whose own timings alert sooner', async () => {
+  test('Quick is not offered to a monitor whose own timings alert sooner', async () => {
     const timing = { period_s: 60, open_period_s: 60, timeout_s: 30, slow_s: 20, retest_wait_s: 5 }
     const { ann, offer } = await openAlertsTab(timing)
     await ann.see('Time to alert')
     expect(await offer.count()).toBe(0)
+    await ann.page.close()
+  })
+
+  const quick = { preset: 'quick', set_fields: ['preset'] }
+
+  test('under Custom, the hints say what decides for Quick, and only a filled field is set', async () => {
+    const { ann, monitor } = await openAlertsTab(quick, ['Frankfurt'])
+    await ann.press('Change the speed')
+    await ann.pick('Custom')
+    await ann.see('so a shorter timeout alerts no sooner')
+    await ann.see('a higher threshold can delay the alert')
+    await ann.fill({ 'Latency threshold': '90 s' })
+    await ann.look('custom-speed')
+    await ann.press('Save')
+    await expect.poll(monitor).toMatchObject({ period_s: 300, set_fields: ['preset', 'slow_s'] })
+    await ann.page.close()
+  })
+
+  test('Probes names a location on trial, and Retire says that the quorum falls', async () => {
+    const { ann, story, server } = await openAlertsTab(quick, ['Frankfurt', 'Oregon'])
+    server.allows = ['Frankfurt', 'Oregon']
+    await story.addProbe('Sydney')
+    await story.pass(14, 2)
+    await ann.press('Probes')
+    await ann.see('The responder does not reply there')
+    await ann.look('trials')
+    await ann.press('Oregon', 'Retire')
+    await ann.see('The quorum of 1 monitor falls')
+    await ann.look('retire')
     await ann.page.close()
   })
 })
