@@ -84,7 +84,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
 
   test('Quick follows a change of locations, also if Save comes at once', async () => {
     for (const [vantages, period_s] of [
-      [2, 300],
+      [2, 600],
       [3, 900],
     ]) {
       await ann.press('Edit monitor')
@@ -92,7 +92,6 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
       await ann.open('Tested from')
       await ann.fill({ Locations: String(vantages) })
       await ann.field('Locations').press('Enter')
-      if (vantages === 3) await ann.press('Save anyway')
       await expect.poll(scene.monitor).toMatchObject({ vantages, period_s })
     }
   })

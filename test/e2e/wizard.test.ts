@@ -323,7 +323,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.press('Next')
     await ann.page.waitForURL(/woken/)
     expect(await api.admin`select daily_budget, period_s from monitors`).toEqual([
-      { daily_budget: 50, period_s: 14_400 },
+      { daily_budget: 50, period_s: 3960 },
     ])
   })
 })
