@@ -26,6 +26,8 @@ export type Trying = {
 
 export type TrialPlan = { asked: Contender[]; trials: Trials; review_ms: number | null }
 
+/** A result brings the review forward, unless the monitor is locked, as it is just after its assignment. */
+const secondLookMs = minuteMs
 const retryMsMin = 5 * minuteMs
 const retryMsMax = 6 * hourMs
 
@@ -70,7 +72,7 @@ export function planTrials(
     } else if (!isWell) timesMs.push(now_ms + Math.max(period_s * 1000, retryMsMin))
     else if (takeRoom(probe.probe_id)) {
       asked.push(probe)
-      timesMs.push(now_ms + answerMs)
+      timesMs.push(now_ms + secondLookMs)
     } else {
       waiting.push([probe, 'no_room', now_ms + retryMsMax])
       continue
