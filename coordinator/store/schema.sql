@@ -143,10 +143,11 @@ create table audit_log (
 create index audit_log_by_customer on audit_log (customer_id, at desc);
 create index audit_log_deletions on audit_log (id) where action in ('customer.delete', 'contact.delete');
 create index audit_log_of_contacts on audit_log (object) where action ~~ 'contact.%';
+create index audit_log_of_settings on audit_log (object, id)
+  where detail ? 'time_to_alert' or detail ? 'was';
 create index audit_log_restores on audit_log (id) where action = 'backup.restore';
 create index audit_log_secrets_shown on audit_log (api_key_id)
   where action in ('api_key.create', 'schedule.change');
-create index audit_log_times_to_alert on audit_log (object, id) where detail ? 'time_to_alert';
 grant select, insert on audit_log to mailscout_app;
 
 create table backup_state (

@@ -150,16 +150,20 @@ const releasable = <Schema extends TSchema>(schema: Schema) =>
     description: `${(schema as { description?: string }).description}. Null lets Mailscout derive it`,
   })
 
-/** What a change can say about the wish. */
-export const wishChange = {
+/** What a request can say about the wish. */
+export const wishValues = {
   ...(Object.fromEntries(derivedNames.map((name) => [name, releasable(monitorSettings[name])])) as {
     [K in (typeof derivedNames)[number]]: ReturnType<typeof releasable<(typeof monitorSettings)[K]>>
   }),
   preset: releasable(Preset),
+}
+
+export const wishChange = {
+  ...wishValues,
   set_fields: field(
     SetFields,
-    'Which settings are set afterwards, besides those that get another value. Without it, a setting that ' +
-      'is sent with its present value stays as it is, set or derived',
+    'Which settings are set afterwards, besides the preset and those that get another value. Without it, ' +
+      'a setting that is sent with its present value stays as it is, set or derived',
   ),
 }
 

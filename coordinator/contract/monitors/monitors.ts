@@ -28,7 +28,7 @@ import {
   Time,
 } from '../schemas.ts'
 import { ForwardAddress } from './forwards.ts'
-import { monitorSettings, Preset, SetFields, wishChange } from './monitor-settings.ts'
+import { monitorSettings, Preset, SetFields, wishChange, wishValues } from './monitor-settings.ts'
 import { Certificate, MessagesPerDay, MonitorWarning, Route, SettingWarning } from './monitor-warnings.ts'
 
 export const decisions = ['pending', 'up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed'] as const
@@ -253,7 +253,7 @@ export const NewMonitor = query({
   name,
   kind,
   target,
-  ...partial({ ...optional, ...identifiers, preset: wishChange.preset }).properties,
+  ...partial({ ...optional, ...identifiers, ...wishValues }).properties,
   set_fields: Type.Optional(
     field(SetFields, 'For a copy of a monitor: only these of the given values are set'),
   ),

@@ -54,8 +54,12 @@ export function planTrials(
   for (const probe of held.filter(({ passed_ms }) => passed_ms === 0)) {
     const state = refusalOf(probe, monitor, all)
     if (state !== undefined) trials[probe.probe_id] = state
-    // A pass brings the review forward.
-    else if (probe.healthy) timesMs.push(now_ms + period_s * 1000 + answerMs)
+    else if (probe.healthy) {
+      // Its first scheduled test may be a whole interval away.
+      const isUntried = isWell && probe.asked_ms + probe.failed_ms === 0
+      if (isUntried) asked.push(probe)
+      timesMs.push(now_ms + (isUntried ? secondLookMs : period_s * 1000 + answerMs))
+    }
   }
 
   const waiting: [Contender, TrialState, number][] = []

@@ -4,7 +4,7 @@ import { overdueSMin } from '../../../common/follow-up.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { needsReassignment } from '../../contract/monitors/monitor-settings.ts'
 import { reasonOf, timeChange } from '../../core/monitors/settings/changes.ts'
-import { derivedNames } from '../../core/monitors/settings/wish.ts'
+import { type Derived, derivedNames } from '../../core/monitors/settings/wish.ts'
 import { insertAudits } from '../../store/access/audit-log.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import {
@@ -68,10 +68,8 @@ export async function followFacts(context: Context, monitors: readonly MonitorTo
     changes.map(({ before, after, changed }) => {
       const overdue_s = after.follow_up ? (before.overdue_s ?? overdueSMin) : null
       const time = timeChange(before, { ...after, overdue_s }, reasonOf(before, after))
-      return {
-        ...before,
-        detail: { ...Object.fromEntries(changed.map((name) => [name, after[name]])), ...time },
-      }
+      const valuesOf = (of: Derived) => Object.fromEntries(changed.map((name) => [name, of[name]]))
+      return { ...before, detail: { ...valuesOf(after), was: valuesOf(before), ...time } }
     }),
   )
   const keys = changes.map(({ before: { id, customer_id } }) => ({ id, customer_id }))

@@ -8,8 +8,15 @@ import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/mon
 import type { ApiTarget } from '../../contract/monitors/target.ts'
 import { noIdentifiers } from '../../core/access/identifiers.ts'
 import { signatureOf } from '../../core/access/signature.ts'
-import { derivedOf, type Wish, withoutWish } from '../../core/monitors/settings/wish.ts'
+import {
+  derivedOf,
+  mayBeEcho,
+  type Wish,
+  withoutStaleEcho,
+  withoutWish,
+} from '../../core/monitors/settings/wish.ts'
 import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
+import { readReplacedSettings } from '../../store/access/audit-log.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { findOnlyPolicyId, lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -75,7 +82,8 @@ export async function changeMonitor(
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
   const identifiers = await takeMonitorIdentifiers(sql, actor, before, asked)
   const level = await levelOf(sql, customer_id)
-  const wish = wishAfter(before, level, asked)
+  const replaced = mayBeEcho(asked) ? await readReplacedSettings(sql, id) : []
+  const wish = wishAfter(before, level, withoutStaleEcho(asked, before, replaced))
   const edited = { ...before, ...withoutWish(asked), ...identifiers, target: taken.target, wish }
   await checkMonitor(tx, { ...edited, level, before: before.wish }, taken.errors)
   edited.team_policy_id = await takeTeamPolicy(sql, actor, before.team_policy_id, team_policy_id)

@@ -1,5 +1,7 @@
 /** The append-only audit log. Each entry is written in the same transaction as its change. */
+
 import type { TimeChange } from '../../core/monitors/settings/changes.ts'
+import type { Derived } from '../../core/monitors/settings/wish.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -64,3 +66,11 @@ export const listTimeChanges = (sql: Sql, monitorId: string, paging: Paging) =>
       jsonb_to_record(detail->'time_to_alert') as change (before_s int, after_s int, reason text)
     where object = ${`monitor ${monitorId}`} and detail ? 'time_to_alert' and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
+
+/** The values that Mailscout has lately replaced in a monitor, newest first. */
+export async function readReplacedSettings(sql: Sql, monitorId: string): Promise<Partial<Derived>[]> {
+  const rows = await sql<{ was: Partial<Derived> }[]>`
+    select detail->'was' as was from audit_log
+    where object = ${`monitor ${monitorId}`} and detail ? 'was' order by id desc limit 20`
+  return rows.map(({ was }) => was)
+}

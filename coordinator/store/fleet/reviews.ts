@@ -14,7 +14,7 @@ export const fleetDigest = (sql: Sql): Part => sql`(
 
 /** Of `service_levels l`. */
 const levelDigest = (sql: Sql): Part =>
-  sql`left(md5(row(l.vantages, l.quorum, l.period_min_s, l.mode, l.preset)::text), 12)`
+  sql`left(md5(row(l.id, l.vantages, l.quorum, l.period_min_s, l.mode, l.preset)::text), 12)`
 
 /** For `monitors m`. */
 export const reviewDigest = (sql: Sql, fleet: Part): Part => sql`concat(${fleet}, (
@@ -42,9 +42,10 @@ export async function reassignOutdated(sql: Sql): Promise<number> {
   return count
 }
 
-/** Another level may have the digest of a valid review, so a customer's move is marked. */
+/**
+ * The old level's digest stays valid, so a customer's move is marked. That includes monitors that are marked
+ * already, because their assignment may be under way.
+ */
 export async function outdateMonitorsOf(sql: Sql, customerId: string): Promise<void> {
-  await sql`
-    update monitors set reviewed_for = ''
-    where customer_id = ${customerId} and deleted_at is null and reviewed_for <> ''`
+  await sql`update monitors set reviewed_for = '' where customer_id = ${customerId} and deleted_at is null`
 }

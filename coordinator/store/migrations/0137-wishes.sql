@@ -17,7 +17,7 @@ create index monitors_to_derive on monitors (derive_at) where derive_at is not n
 create index monitors_by_review on monitors (reviewed_for) where deleted_at is null;
 create index monitors_with_trials on monitors (id) where trials <> '{}' and deleted_at is null;
 create index monitors_slowed on monitors (id) where slowed_by is not null and deleted_at is null;
-create index audit_log_times_to_alert on audit_log (object, id) where detail ? 'time_to_alert';
+create index audit_log_of_settings on audit_log (object, id) where detail ? 'time_to_alert' or detail ? 'was';
 
 alter table service_levels add column preset text check (preset in ('quick', 'classic'));
 alter table imports alter column preset drop not null, alter column preset drop default;

@@ -13,6 +13,11 @@ export const levelText = ({ vantages, period_min_s, monitors_max }: ServiceLevel
   `${several(vantages, 'location')}, interval ≥ ${seconds(period_min_s)}` +
   (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
 
+const speeds = [
+  { id: 'quick', name: 'Quick' },
+  { id: 'classic', name: 'Classic' },
+]
+
 type OfTeam = Pick<ServiceLevel, 'team_policy_id'>
 
 export const teamCosts = (before: OfTeam, after: OfTeam): Cost[] =>
@@ -57,6 +62,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
         <Field
           name="preset"
           label="Default speed"
+          options={speeds}
           none="None"
           hint="For monitors without a speed of their own. With none, they are Classic"
         />

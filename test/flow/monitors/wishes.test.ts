@@ -130,6 +130,25 @@ describe('a value', () => {
     })
   })
 
+  test('never releases the speed by set_fields, and stores a speed that is chosen alone', async () => {
+    const monitor = await (await addCustomer()).create(roundTrip)
+    expect((await change(monitor, { preset: 'classic' })).set_fields).toEqual(['preset'])
+    expect((await change(monitor, { set_fields: ['quorum'] })).set_fields).toEqual(['preset', 'quorum'])
+  })
+
+  test('is released by null in a repeated onboarding, and derived by null in a new monitor', async () => {
+    const onboard = (period_s: number | null) =>
+      ask('POST', 'customers/onboard', {
+        external_id: 'nulls',
+        name: 'Nulls',
+        service_level: 'standard',
+        monitors: [{ ...roundTrip, external_id: 'm', period_s, timeout_s: null }],
+      })
+    const shown = ({ monitors }: Json) => ask('GET', `monitors/${monitors[0].id}`)
+    expect(await shown(await onboard(600))).toMatchObject({ period_s: 600, set_fields: ['period_s'] })
+    expect(await shown(await onboard(null))).toMatchObject({ period_s: 1200, set_fields: [] })
+  })
+
   test('is set by set_fields, and released by null', async () => {
     const monitor = await (await addCustomer()).create(roundTrip)
     expect((await change(monitor, { set_fields: ['vantages'] })).set_fields).toEqual(['vantages'])

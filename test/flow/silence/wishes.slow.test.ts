@@ -1,5 +1,7 @@
 /** A monitor's settings follow its probes, its service level and its sending limits, without a click. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { wishNames } from '../../../coordinator/core/monitors/settings/wish.ts'
 import { withRelay } from '../../support/clocked/fleet.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
@@ -152,6 +154,50 @@ test('the quorum stays while a probe is offline, and falls only while it is out 
   expect(await quorumAfter(() => story.ask('POST', `${us}/drain`, { duration_s: '1h' }))).toBe(1)
   expect(await quorumAfter(() => story.ask('DELETE', `${us}/drain`))).toBe(2)
   expect(await quorumAfter(() => story.ask('DELETE', us))).toBe(1)
+})
+
+test('settings that were read before probes joined stay derived when they are sent back', async () => {
+  const { story, path, shown } = await begin(['eu'])
+  const read = await shown()
+  const echo = Object.fromEntries(wishNames.map((name) => [name, read[name]]))
+  for (const region of ['us', 'ap']) {
+    await story.addProbe(region)
+    await story.pass(2)
+  }
+  expect(await story.ask('PATCH', path, { ...echo, timeout_s: 900 })).toMatchObject({
+    vantages: 3,
+    period_s: 900,
+    set_fields: ['preset', 'timeout_s'],
+  })
+  expect(await story.ask('PATCH', path, { period_s: 300 })).toMatchObject({ period_s: 300 })
+})
+
+test('a probe that fills a set location is tried at once', async () => {
+  const { story, shown } = await begin(['eu'], { ...quick(), preset: 'classic', vantages: 2 })
+  await story.addProbe('us')
+  await story.pass(2)
+  expect((await shown()).verdicts).toMatchObject([{ verdict: 'pass' }, { verdict: 'pass' }])
+})
+
+test('monitors follow their level although another level has its old limits', async () => {
+  const { story, shown } = await begin(['eu'])
+  const { data } = await story.ask('GET', 'service-levels')
+  const { id, vantages, quorum, period_min_s, mode, channels } = data.find(
+    ({ name }: Json) => name === 'standard',
+  )
+  await story.ask('POST', 'service-levels', {
+    name: 'twin',
+    vantages,
+    quorum,
+    period_min_s,
+    mode,
+    channels,
+    sms_per_day: 1,
+  })
+  await story.ask('PATCH', `service-levels/${id}`, { period_min_s: 600 })
+  await story.pass(2)
+  expect((await shown()).period_s).toBe(600)
+  await story.ask('PATCH', `service-levels/${id}`, { period_min_s })
 })
 
 test('a level that changes during an incident applies after it, and a set value returns with its limit', async () => {

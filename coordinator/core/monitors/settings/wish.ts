@@ -72,9 +72,13 @@ export function changedWish(
   const hasOtherPace = hasOtherBudget || (preset != null && preset !== shown.preset)
   // A few values beside another speed or budget are meant to stay. All of them are an echo.
   const keepsGiven = hasOtherPace && derivedNames.some((name) => change[name] === undefined)
+  const isPresetChosen =
+    set_fields?.includes('preset') ??
+    (preset != null && derivedNames.every((name) => change[name] === undefined))
   const valueAfter = (name: WishName) => {
     const given = change[name]
     if (given !== undefined && given !== shown[name]) return given
+    if (name === 'preset') return isPresetChosen ? shown.preset : before.preset
     if (set_fields !== undefined) return set_fields.includes(name) ? (before[name] ?? shown[name]) : null
     if (given !== undefined) return keepsGiven && ofPace.includes(name) ? given : before[name]
     // Choosing a speed releases what it stands for.
@@ -82,3 +86,27 @@ export function changedWish(
   }
   return wishOf(Object.fromEntries(wishNames.map((name) => [name, valueAfter(name)])))
 }
+
+/**
+ * A client may send back settings that Mailscout has changed since it read them. If an `earlier` state is
+ * closer to the request than the `present` one, the values of that state are an echo too. Newest first.
+ */
+export function withoutStaleEcho<Change extends WishChange>(
+  change: Change,
+  present: Derived,
+  earlier: readonly Partial<Derived>[],
+): Change {
+  const matches = (state: Derived) => derivedNames.filter((name) => change[name] === state[name])
+  let state = present
+  let read = present
+  for (const values of earlier) {
+    state = { ...state, ...values }
+    if (matches(state).length > matches(read).length) read = state
+  }
+  const echoed = matches(read).filter((name) => !change.set_fields?.includes(name))
+  return { ...change, ...Object.fromEntries(echoed.map((name) => [name, present[name]])) }
+}
+
+/** A request with a few values means each of them. */
+export const mayBeEcho = (change: WishChange): boolean =>
+  derivedNames.filter((name) => change[name] != null).length > derivedNames.length / 2

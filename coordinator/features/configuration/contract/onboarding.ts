@@ -7,7 +7,7 @@ import { PolicyChange } from '../../../contract/alerting/escalation-policies.ts'
 import { ExternalId, LabelChanges } from '../../../contract/labels.ts'
 import { coverageFields } from '../../../contract/monitors/coverage.ts'
 import { ForwardAddress } from '../../../contract/monitors/forwards.ts'
-import { monitorSettings, Preset } from '../../../contract/monitors/monitor-settings.ts'
+import { monitorSettings, wishValues } from '../../../contract/monitors/monitor-settings.ts'
 import { System } from '../../../contract/monitors/responder.ts'
 import { nameSchemas } from '../../../contract/names.ts'
 import {
@@ -62,7 +62,7 @@ const OnboardingPolicy = partial({
 const { escalation_policy_id: __, mail_system_id: ___, ...ownSettings } = monitorSettings
 const OnboardingMonitor = query({
   external_id: keyed('monitor, unique within the customer', 'mail'),
-  ...partial({ ...ownSettings, labels: LabelChanges, preset: Preset }).properties,
+  ...partial({ ...ownSettings, ...wishValues, labels: LabelChanges }).properties,
 })
 
 const { adjust_monitors, ...customerSettings } = CustomerChange.properties
