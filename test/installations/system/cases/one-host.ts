@@ -210,10 +210,10 @@ describe('one host without port 25', { skip }, () => {
       await allAre('down', [names.submission, names.roundTrip, names.delivery])
       // Later failures are reported in one update, two minutes after the first alert.
       const withinRateLimit = { withinMs: 150_000, everyMs: 5000 }
-      const update = await until('the update', async () => (await world.pushes())[1], withinRateLimit)
-      assert.match(update.title, /^DOWN/)
+      const downs = async () => (await world.pushes()).filter(({ title }) => title.startsWith('DOWN'))
+      const update = await until('the update', async () => (await downs())[1], withinRateLimit)
       assert.match(update.message, /Round trip/i)
-      assert.doesNotMatch((await world.pushes())[0]?.message ?? '', /Customer/)
+      assert.doesNotMatch((await downs())[0]?.message ?? '', /Customer/)
       await anna.press('Overview')
       await anna.look('outage')
       await own.start()

@@ -6,7 +6,8 @@ import { labServer } from '../lab/regions/mail-servers.ts'
 import { followTutorial } from '../lab/regions/tutorial.ts'
 
 const timings = {
-  period_s: 30,
+  // A probe joins only if its relay's cap has room for the monitor.
+  period_s: 120,
   open_period_s: 30,
   timeout_s: 20,
   slow_s: 15,
