@@ -97,11 +97,14 @@ test("locations that never reached a port are no evidence of each other's health
   const probes = regions.map((region) => first.probe(region))
   const second = await WatchedMonitor.create(api, { probes, settings: imapAt('bolt') })
   await api.admin`update monitors set joined = '{}' where id = ${first.id}`
+  await first.join('eu')
   for (const region of regions) {
     await first.report(region, outage(stopped).slice(1))
     await second.report(region, outage(refusedAt('bolt', '192.0.2.2')))
   }
   expect(await statusOf(first)).toBe('suspected')
+  const { verdicts } = (await api.operator('GET', `/v1/monitors/${first.id}`)).body
+  expect(verdicts).toContainEqual(expect.objectContaining({ region: 'eu', reason: 'awaiting_proof' }))
 })
 
 test.each([
