@@ -266,7 +266,10 @@ describe('one host without port 25', { skip }, () => {
         assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
         await anna.press('Overview')
         await anna.look('three-locations')
-        const alerts = (await world.pushes()).map(({ title }) => title)
+        // The relay may have been stopped long enough for a fault.
+        const alerts = (await world.pushes()).flatMap(({ title }) =>
+          title.includes(': Relay of') ? [] : title,
+        )
         assert.deepEqual(
           alerts.map((title) => title.split(':')[0]),
           ['DOWN', 'DOWN', 'UP'],
