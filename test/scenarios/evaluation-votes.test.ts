@@ -66,7 +66,8 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   sender_blocked: ended({ outcome: 'blocked' }),
   never_passed_greylisting: (situation) =>
     known({ passed_ms: null })(ended({ outcome: 'deferred' })(situation)),
-  responder_not_updated: (situation) => onTrial({ ...situation, has_responder: true }),
+  responder_not_updated: (situation) =>
+    known({ joined_ms: null, address_since_ms: ago(1) })({ ...situation, has_responder: true }),
   not_joined: (situation) => onTrial({ ...situation, is_last_resort: false }),
   on_trial: (situation) => onTrial(aMinuteAgo({ ...situation, is_last_resort: true })),
   fails_widely: known({ contradicted: 3, monitors_held: 3 }),

@@ -73,6 +73,7 @@ test('the monitor is reassigned, the audit log says what changed, and others are
         detail: {
           vantages: 3,
           quorum: 2,
+          was: { vantages: 1, quorum: 1 },
           time_to_alert: { before_s: 2460, after_s: 1660, reason: 'service_level' },
         },
       }),
