@@ -99,7 +99,7 @@ export function boundMs(setting: OracleSetting, healthy: Watch['healthy']): numb
   const slowMs = rules.slow_s * 1000
   const waitMs = rules.retest_wait_s * 1000
   const bySlotsMs = quorumBySlotsMs(setting, healthy)
-  const mode = rules.quorum === 1 ? 'seed' : rules.mode
+  const mode = rules.vantages === 1 ? 'seed' : rules.mode
   const confirmMs = {
     seed: waitMs + timeoutMs,
     fast: Math.min(bySlotsMs, timeoutMs),
@@ -318,7 +318,7 @@ const keepsNewsBack = ({ kind }: Trouble): boolean =>
 function shortestMs({ rules }: OracleSetting): number {
   const gapMs = (rules.period_s * 1000) / rules.vantages
   if (rules.overdue_s) return 80_000
-  const mode = rules.quorum === 1 ? 'seed' : rules.mode
+  const mode = rules.vantages === 1 ? 'seed' : rules.mode
   if (mode === 'seed')
     return Math.min(rules.timeout_s + rules.retest_wait_s, rules.hard_confirm_s) * 1000 - 10_000
   const confirmMs = mode === 'fast' ? rules.timeout_s * 1000 : rules.slow_s * 1000

@@ -253,7 +253,7 @@ export const NewMonitor = query({
   name,
   kind,
   target,
-  ...partial({ ...optional, ...identifiers, ...wishValues }).properties,
+  ...partial({ ...optional, ...identifiers, preset: wishValues.preset }).properties,
   set_fields: Type.Optional(
     field(SetFields, 'For a copy of a monitor: only these of the given values are set'),
   ),

@@ -36,9 +36,9 @@ import {
 /** A location's vote, with the test that it rests on. */
 export type CastVote = VoteView & { location: VotingLocation; test: TestWithVerdict | null }
 
-/** Without a second location, only the re-test of Retry first (`seed`) confirms a failure. */
-export const effectiveMode = (rules: Pick<MonitorRules, 'quorum' | 'mode'>): MonitorRules['mode'] =>
-  rules.quorum === 1 ? 'seed' : rules.mode
+/** A monitor with one location always uses Retry first (`seed`). */
+export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
+  rules.vantages === 1 ? 'seed' : rules.mode
 
 export const testsSince = (location: VotingLocation, sinceMs: number): TestWithVerdict[] =>
   location.tests.filter((test) => test.started_ms >= sinceMs)

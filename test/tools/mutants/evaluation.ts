@@ -216,7 +216,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'one-vantage-not-tested-twice',
     file: 'coordinator/core/evaluation/votes.ts',
-    find: "rules.quorum === 1 ? 'seed' : rules.mode",
+    find: "rules.vantages === 1 ? 'seed' : rules.mode",
     replace: 'rules.mode',
     why: 'A single location always needs a re-test, whatever the mode.',
     caughtBy: {

@@ -91,9 +91,10 @@ export function deriveSettings(stored: Wish, facts: Facts): Derived {
     retest_wait_s: retestWaitS[isService(kind) ? 'service' : 'message'],
     hard_confirm_s: hardConfirmS,
     // Only Retry first waits for the re-test, which is what confirms at one location and outlasts a restart.
-    mode: quorum === 1 || isService(kind) ? 'seed' : level.mode,
+    mode: isService(kind) ? 'seed' : level.mode,
     follow_up: isQuick,
     ...set,
+    ...(quorum === 1 && { mode: 'seed' as const }),
     open_period_s: Math.min(set.open_period_s ?? openPeriodDefaultS, period_s),
     period_s,
     timeout_s,
