@@ -1,23 +1,12 @@
 /**
  * What a user wants of a monitor: a speed, and the values that they have set. derive.ts supplies the rest.
  */
-import type { ConfirmationMode } from '../../evaluation/evidence.ts'
+import type { MonitorRules } from '../../evaluation/evidence.ts'
 
 export type Preset = 'quick' | 'classic'
 
 /** The settings that are derived unless the user sets them. */
-export type Derived = {
-  period_s: number
-  timeout_s: number
-  slow_s: number
-  retest_wait_s: number
-  hard_confirm_s: number
-  open_period_s: number
-  vantages: number
-  quorum: number
-  mode: ConfirmationMode
-  follow_up: boolean
-}
+export type Derived = Omit<MonitorRules, 'daily_budget' | 'overdue_s'> & { follow_up: boolean }
 
 export const derivedNames = [
   'period_s',
