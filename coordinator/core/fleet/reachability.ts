@@ -6,15 +6,17 @@
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { PeerMx } from '../../../common/wire/peers.ts'
 import { groupByMailSystem } from '../evaluation/self-checks/witnesses.ts'
-import type { ProbeCondition } from './impairments.ts'
+import { has, type ProbeCondition } from './impairments.ts'
 
 type Session = { from: ProbeCondition; to: ProbeCondition; mx: PeerMx; since_ms: number }
 
 type FleetView = {
   from(probe: ProbeCondition): Session[]
   to(probe: ProbeCondition): Session[]
-  /** False where mail is routed without MX records and port 25, as in the demo. */
+  /** False if all inboxes are closed, but also where mail is routed without MX records and port 25. */
   hasAnswers: boolean
+  /** The failures to connect of the probes whose port 25 works, which are therefore the servers' own. */
+  downServers: ProbeCondition['unconnected']
 }
 
 /** By then, a peer that was silent while it was stopped has been tried again. */
@@ -25,12 +27,12 @@ export function viewOf(fleet: readonly ProbeCondition[]): FleetView {
   const sessions = [...online.values()].flatMap((from) =>
     (from.health?.peer_checks?.peers ?? []).flatMap(({ probe_id, mx, for_s }): Session[] => {
       const to = online.get(probe_id)
-      if (to === undefined) return []
+      // A session with its own listener does not cross its firewall, and may fail behind NAT.
+      if (to === undefined || (to === from && hasOwnInbox(to))) return []
       const since_ms = timeOf(from, for_s)
       const mayBeOutdated = since_ms < to.connected_ms && from.health_ms < to.connected_ms + retriedMs
       // A coordinator's restart renews every connection, which must not end what is already known.
-      const isKnown =
-        from.impairments.includes('port_25_blocked') || to.impairments.includes('inbox_unreachable')
+      const isKnown = has(from, 'port_25_blocked') || has(to, 'inbox_unreachable')
       return mx === 'silent' && mayBeOutdated && !isKnown ? [] : [{ from, to, mx, since_ms }]
     }),
   )
@@ -40,6 +42,7 @@ export function viewOf(fleet: readonly ProbeCondition[]): FleetView {
     from: (probe) => outgoing.get(probe) ?? [],
     to: (probe) => incoming.get(probe) ?? [],
     hasAnswers: sessions.some(isAnswered),
+    downServers: [...online.values()].filter(reachesPeers).flatMap(({ unconnected }) => unconnected),
   }
 }
 
@@ -60,18 +63,22 @@ export function isPort25Blocked(probe: ProbeCondition, view: FleetView): boolean
   if (probe.health?.traffic === undefined || reachesPeers(probe)) return false
   const { peer_checks, abilities } = probe.health
   const hasStopped = peer_checks?.port_25 === 'stopped'
-  const servers = groupByMailSystem(
-    probe.unconnected.filter(({ started_ms }) => started_ms > lastAnswerMs(probe)),
-  )
-  // The provider of a peer's account may be the very one that a customer uses, which makes one witness.
-  const failsElsewhere = ({ to }: Session) =>
-    servers.length > (hasOwnInbox(to) || probe.contradicted > 0 ? 0 : 1)
+  const isRecent = ({ started_ms }: { started_ms: number }) => started_ms > lastAnswerMs(probe)
+  const down = new Set(view.downServers.filter(isRecent).map(({ domain }) => domain))
+  const servers = groupByMailSystem(probe.unconnected.filter((one) => isRecent(one) && !down.has(one.domain)))
+  // Peers can stop together, and with one server: a provider or a firewall rule may be common to them.
+  const failsElsewhere = servers.length > (probe.contradicted > 0 ? 0 : 1)
+  // Another probe's answer may be minutes old, from before the peer stopped.
+  const isReached = ({ to, since_ms }: Session) =>
+    view
+      .to(to)
+      .some((other) => isAnswered(other) && (servers.length > 0 || lastAnswerMs(other.from) > since_ms))
   // A provider delivers its own users' mail without its MX.
   const getsMail = ({ to, since_ms }: Session) => hasOwnInbox(to) && outweighs(lastMailMs(to), since_ms, to)
   const isBlamed = (session: Session) =>
     abilities?.port_25 === 'blocked' ||
-    view.to(session.to).some(isAnswered) ||
-    (hasStopped && (failsElsewhere(session) || getsMail(session)))
+    isReached(session) ||
+    (hasStopped && (failsElsewhere || getsMail(session)))
   return view
     .from(probe)
     .filter(({ mx, since_ms }) => mx === 'silent' && !outweighs(lastAnswerMs(probe), since_ms, probe))

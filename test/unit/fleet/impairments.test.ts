@@ -42,7 +42,7 @@ function probe(id: string, peers: Record<string, PeerMx>, more: More = {}): Prob
 
 const a = (more?: More) => probe('a', { b: 'silent' }, more)
 const b = (more?: More) => probe('b', { a: 'answered' }, more)
-const c = probe('c', { b: 'answered' })
+const c = probe('c', { b: 'answered' }, { port_25_ago_s: 5 })
 const workingA = a({ port_25_ago_s: 5 })
 const server = (host: number) => ({
   domain: `${host}.example`,
@@ -50,11 +50,25 @@ const server = (host: number) => ({
   started_ms: nowMs,
 })
 const cutOff: More = { check: 'stopped', unconnected: [server(1)] }
-const atProvider = b({
+const cutOffFromTwo: More = { ...cutOff, unconnected: [server(1), server(2)] }
+const ownMailbox: More = {
   mail_ago_s: 5,
   health: { inbox_source: { kind: 'mailbox', host: 'imap.provider.test' } },
-})
+}
+const atProvider = b(ownMailbox)
 const noDomain = { return_domain_missing_s: 60 }
+
+/** Each finds the MX of all others silent. */
+const allSilent = (ids: string[], more: More): ProbeCondition[] =>
+  ids.map((id) =>
+    probe(
+      id,
+      Object.fromEntries(ids.filter((other) => other !== id).map((other) => [other, 'silent'])),
+      more,
+    ),
+  )
+/** Servers answer, but their replies do not arrive. */
+const missesReplies: More = { port_25_ago_s: 5, mail_ago_s: 600, no_reply_ms: nowMs }
 
 test.each<[string, ProbeCondition[], string[]]>([
   ['a silent peer alone', [a({ check: 'stopped' }), b()], []],
@@ -77,10 +91,20 @@ test.each<[string, ProbeCondition[], string[]]>([
     [a({ check: 'stopped' }), b({ mail_ago_s: 5 })],
     ['a port_25_blocked'],
   ],
+  ['a cut at all probes', allSilent(['a', 'b'], cutOffFromTwo), ['a port_25_blocked', 'b port_25_blocked']],
+  ['one silent peer and one silent server', [a(cutOff), b()], []],
   [
-    'a cut at all probes',
-    [a(cutOff), probe('b', { a: 'silent' }, cutOff)],
-    ['a port_25_blocked', 'b port_25_blocked'],
+    'the same if the server passes elsewhere',
+    [a({ ...cutOff, contradicted: 1 }), b()],
+    ['a port_25_blocked'],
+  ],
+  ['one silent peer and two silent servers', [a(cutOffFromTwo), b()], ['a port_25_blocked']],
+  ['the same if they are silent for a working port too', [a(cutOffFromTwo), b(cutOffFromTwo)], []],
+  ['all inboxes and one server at once', allSilent(['a', 'b', 'c'], cutOff), []],
+  [
+    'a silent peer that another reached only before',
+    [a({ check: 'stopped' }), b(), probe('c', { b: 'answered' }, { port_25_ago_s: 200 })],
+    [],
   ],
   ["a peer's provider and one server, which may be the same", [a(cutOff), atProvider], []],
   ['the same while its mailbox is down too', [a(cutOff), b({ health: { inbox_source: null } })], []],
@@ -89,11 +113,7 @@ test.each<[string, ProbeCondition[], string[]]>([
     [a({ ...cutOff, contradicted: 1 }), atProvider],
     ['a port_25_blocked'],
   ],
-  [
-    "a peer's provider and two servers",
-    [a({ ...cutOff, unconnected: [server(1), server(2)] }), atProvider],
-    ['a port_25_blocked'],
-  ],
+  ["a peer's provider and two servers", [a(cutOffFromTwo), atProvider], ['a port_25_blocked']],
   ['an MX that a working port cannot reach', [workingA, b()], ['b inbox_unreachable']],
   ['the same while mail arrives', [workingA, b({ mail_ago_s: 5, no_reply_ms: nowMs })], []],
   ['the same while no mail is missed', [workingA, b({ mail_ago_s: 3600 })], []],
@@ -103,6 +123,13 @@ test.each<[string, ProbeCondition[], string[]]>([
     ['b inbox_unreachable'],
   ],
   ['the same for a released probe', [workingA, { ...b(), health: {} }, probe('c', { a: 'answered' })], []],
+  ['a listener that cannot reach its own address', [probe('a', { a: 'silent' }, missesReplies)], []],
+  ["a sole probe's provider and one server", [probe('a', { a: 'silent' }, { ...cutOff, ...ownMailbox })], []],
+  [
+    "a sole probe's provider and two servers",
+    [probe('a', { a: 'silent' }, { ...cutOffFromTwo, ...ownMailbox })],
+    ['a port_25_blocked'],
+  ],
   ['a fleet without MX records', [probe('a', { b: 'not_found' }), probe('b', { a: 'not_found' })], []],
   ['a sole probe without DNS records', [probe('a', {}, { health: noDomain })], ['a return_domain_missing']],
   ['the same with split DNS', [probe('a', {}, { health: noDomain, mail_ago_s: 5 })], []],
