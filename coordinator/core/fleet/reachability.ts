@@ -81,6 +81,7 @@ export function isPort25Blocked(probe: ProbeCondition, view: FleetView): boolean
     (hasStopped && (failsElsewhere || getsMail(session)))
   return view
     .from(probe)
+    .filter(({ to }) => !has(to, 'inbox_unreachable'))
     .filter(({ mx, since_ms }) => mx === 'silent' && !outweighs(lastAnswerMs(probe), since_ms, probe))
     .some(isBlamed)
 }
@@ -94,7 +95,9 @@ export function inboxByPeers(
   if (probe.health?.traffic === undefined) return null
   const { peer_checks, return_domain_missing_s, inbox_source } = probe.health
   const mailMs = lastMailMs(probe)
-  const missesMail = probe.no_reply_ms > mailMs || peer_checks?.inbox === 'stopped'
+  // Once found, it outlasts its evidence: the monitored servers may stop too, and then show no open port.
+  const isKnown = has(probe, 'inbox_unreachable')
+  const missesMail = isKnown || probe.no_reply_ms > mailMs || peer_checks?.inbox === 'stopped'
   // A firewall may admit only the monitored servers, so earlier mail counts too, until some goes missing.
   const stands = (hintMs: number) => !outweighs(mailMs, missesMail ? hintMs : 0, probe)
   if (return_domain_missing_s !== undefined) {
@@ -102,12 +105,14 @@ export function inboxByPeers(
     const isRefusedSince = probe.refused_ms > mailMs && missingMs > mailMs
     if (stands(missingMs) || isRefusedSince) return 'return_domain_missing'
   }
-  if (!view.hasAnswers || view.to(probe).some(isAnswered)) return null
+  if (!(view.hasAnswers || missesMail) || view.to(probe).some(isAnswered)) return null
   const failed = view.to(probe).filter(({ since_ms }) => stands(since_ms))
-  if (failed.some(({ mx }) => mx === 'not_found')) return 'return_domain_missing'
+  if (view.hasAnswers && failed.some(({ mx }) => mx === 'not_found')) return 'return_domain_missing'
   // A provider's MX may turn probes away, and still take everybody else's mail.
   if (inbox_source?.kind === 'mailbox') return null
   const hasOpenPort = ({ from, since_ms }: Session) =>
     reachesPeers(from) || outweighs(lastAnswerMs(from), since_ms, from)
-  return failed.some(hasOpenPort) ? 'inbox_unreachable' : null
+  return failed.some((one) => one.mx === 'silent' && (isKnown || hasOpenPort(one)))
+    ? 'inbox_unreachable'
+    : null
 }

@@ -69,6 +69,7 @@ const allSilent = (ids: string[], more: More): ProbeCondition[] =>
   )
 /** Servers answer, but their replies do not arrive. */
 const missesReplies: More = { port_25_ago_s: 5, mail_ago_s: 600, no_reply_ms: nowMs }
+const unreachable = (ids: string[]) => ids.map((id) => `${id} inbox_unreachable`)
 
 test.each<[string, ProbeCondition[], string[]]>([
   ['a silent peer alone', [a({ check: 'stopped' }), b()], []],
@@ -123,7 +124,33 @@ test.each<[string, ProbeCondition[], string[]]>([
     ['b inbox_unreachable'],
   ],
   ['the same for a released probe', [workingA, { ...b(), health: {} }, probe('c', { a: 'answered' })], []],
+  ...[
+    ['a', 'b'],
+    ['a', 'b', 'c'],
+  ].flatMap((ids): [string, ProbeCondition[], string[]][] => [
+    [`${ids.length} inboxes that stop together`, allSilent(ids, missesReplies), unreachable(ids)],
+    [
+      'the same once the servers stop too',
+      allSilent(ids, { ...missesReplies, ...cutOffFromTwo }),
+      unreachable(ids),
+    ],
+    [
+      'the same once their last answer is a day old',
+      allSilent(ids, { ...cutOffFromTwo, port_25_ago_s: 90_000, impairments: ['inbox_unreachable'] }),
+      unreachable(ids),
+    ],
+    [
+      'the same once mail arrives',
+      allSilent(ids, { ...missesReplies, mail_ago_s: 5, impairments: ['inbox_unreachable'] }),
+      [],
+    ],
+  ]),
   ['a listener that cannot reach its own address', [probe('a', { a: 'silent' }, missesReplies)], []],
+  [
+    'a listener that only it can reach',
+    [workingA, probe('b', { b: 'answered' }, missesReplies)],
+    ['b inbox_unreachable'],
+  ],
   ["a sole probe's provider and one server", [probe('a', { a: 'silent' }, { ...cutOff, ...ownMailbox })], []],
   [
     "a sole probe's provider and two servers",

@@ -71,7 +71,9 @@ function togetherMs({ source }: Trace): number {
   return (source === 'link' ? 2 : 30) * minuteMs
 }
 
-export const haveOneSource = (a: Trace, b: Trace): boolean => a.source === b.source && a.domain === b.domain
+/** One firewall rule can close the inboxes of several zones. */
+export const haveOneSource = (a: Trace, b: Trace): boolean =>
+  a.source === b.source && (a.domain === b.domain || a.source === 'mx')
 
 /** An unknown start is taken to be now. */
 export const haveOneCause = (a: Trace, b: Trace, nowMs: number): boolean =>
@@ -178,8 +180,8 @@ function causeOf(traces: readonly Trace[], isAll: boolean, nowMs: number): Cause
       }
     case 'mx':
       return {
-        forms: [`get no mail at their MX in ${domain}`, 'get no mail at their MX'],
-        advice: 'Check that zone and incoming port 25.',
+        forms: ['get no mail at their MX'],
+        advice: 'Check their incoming port 25 and DNS records.',
       }
     case 'port_25':
       return { forms: ['lost outgoing port 25'], advice: 'Check their firewalls and hosting providers.' }
