@@ -24,7 +24,8 @@ export function outageCountsOf(
   watchedDomains: number,
 ): OutageCounts {
   const systems = Math.min(failing.domains, failing.servers)
-  return { failing: systems, watched: Math.max(0, watchedDomains - (failing.domains - systems)) }
+  // The total may be older than the outages.
+  return { failing: systems, watched: Math.max(systems, watchedDomains - (failing.domains - systems)) }
 }
 
 /** Outages that opened within this window count as simultaneous. */

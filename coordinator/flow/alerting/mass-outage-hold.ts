@@ -9,6 +9,7 @@ import {
   reviewMassOutageHold,
 } from '../../core/alerting/mass-outage-hold.ts'
 import {
+  countWatchedDomains,
   lockMassOutageHold,
   readMassOutageHold,
   recordWhetherPassed,
@@ -34,7 +35,7 @@ export async function massOutageHold(
     const until_ms = (known.since_ms ?? 0) + massOutageHoldMs
     return until_ms > nowMs ? { until_ms, ...known.fleet, customer_id: known.customer_id } : null
   }
-  const { hold, fleet, outages, largest } = await lockMassOutageHold(tx.sql, massOutageWindowMs)
+  const { hold, fleet, outages, largest } = await lockWithTrueTotal(tx, nowMs)
   const recountMs = recountTimeMs(outages, nowMs)
   if (recountMs !== null) await saveRecountTime(tx.sql, recountMs)
   const { hold: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(hold, fleet, nowMs, largest)
@@ -54,6 +55,14 @@ export async function massOutageHold(
     })
   }
   return { until_ms, ...fleet, customer_id: next.customer_id }
+}
+
+/** The stored total may be from before an import, so it is checked before it lets a hold begin. */
+async function lockWithTrueTotal({ sql }: Transaction, nowMs: number) {
+  const locked = await lockMassOutageHold(sql, massOutageWindowMs)
+  const { begins } = reviewMassOutageHold(locked.hold, locked.fleet, nowMs, locked.largest)
+  const isRecounted = begins && (await countWatchedDomains(sql, { isHoldDue: true }))
+  return isRecounted ? await lockMassOutageHold(sql, massOutageWindowMs) : locked
 }
 
 /**

@@ -106,14 +106,26 @@ export async function saveRecountTime(sql: Sql, atMs: number): Promise<void> {
   await sql`update fleet set recount_at = ${atMs}`
 }
 
-/** Recounts the monitored mail domains every ten minutes, or less often if there are very many. */
-export async function countWatchedDomains(sql: Sql): Promise<void> {
-  await sql`
+/** Up to this many monitors, a count costs so little that every review makes one. */
+const fewMonitors = 1000
+/** With this many domains, a count would keep the alerts waiting, and an import changes it little. */
+const manyDomains = 10_000
+
+/**
+ * Recounts the monitored mail domains: for many monitors only every ten minutes or less often, unless a hold
+ * is about to begin. Returns whether it has counted.
+ */
+export async function countWatchedDomains(sql: Sql, { isHoldDue = false } = {}): Promise<boolean> {
+  const { count } = await sql`
     update fleet set counted_at = now(),
       watched = (
         select count(distinct ${targetDomain(sql)})
         from monitors m
         join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
         where m.deleted_at is null and m.pause is null and s.watched_since is not null)
-    where counted_at is null or counted_at < now() - greatest(600, watched / 20) * interval '1 second'`
+    where counted_at is null or counted_at < now() - interval '1 second' * case
+      when (${isHoldDue} and watched < ${manyDomains})
+        or not exists (select from monitors offset ${fewMonitors})
+      then 0 else greatest(600, watched / 20) end`
+  return count > 0
 }

@@ -13,6 +13,7 @@ import { passAlertTime } from '../../support/alerting/time.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { reviewAlerts, sendNextNotification } from '../../support/notifications/sending.ts'
+import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { type KnownProbe, newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let own: TestDatabase
@@ -51,7 +52,7 @@ describe('a mass outage', () => {
     const [operatorNotification] = (await fifth?.pages()) ?? []
     expect(operatorNotification).toMatchObject({
       recipient: 'operator',
-      text: expect.stringMatching(/^FLEET 5 mail domains failing at once\./),
+      text: expect.stringMatching(/^FLEET 5 of 5 mail domains failing at once\./),
     })
 
     // Three minutes later, everything that still fails is reported on its own.
@@ -63,6 +64,45 @@ describe('a mass outage', () => {
     await reviewAlerts(context)
     expect((await fifth?.pages())?.map(({ kind }) => kind)).toEqual(['fleet', 'down'])
     expect((await sixth?.pages())?.map(({ kind }) => kind)).toEqual(['down'])
+  })
+
+  const passing = async (name: string) => {
+    const monitor = await monitorOf(name)
+    await own.admin`update monitor_states set watched_since = now()`
+    return monitor
+  }
+  /** Adds too many monitors for every review to count them, each with a domain of its own. */
+  const importCopies = async (of: WatchedMonitor) => {
+    await copyMonitor(own.admin, of.id, 1000)
+    await own.admin`update monitors set target = jsonb_build_object('address', 'scout@' || id || '.example')`
+  }
+  const counted = async () => (await own.admin`select watched from fleet`)[0]?.watched
+  const fleetTexts = async () =>
+    (await own.admin`select text from pages where kind = 'fleet'`).map(({ text }) => text)
+
+  test('counts the domains that were added since the last review', async () => {
+    await reviewFleet((await passing('first')).context)
+    await allDown()
+    expect(await fleetTexts()).toEqual([expect.stringMatching(/^FLEET 5 of 6 mail domains/)])
+  })
+
+  test('is not declared for a small share of the domains that were just imported', async () => {
+    const first = await passing('first')
+    await reviewFleet(first.context)
+    await importCopies(first)
+    await allDown()
+    expect(await fleetTexts()).toEqual([])
+  })
+
+  test('has its total from every review, unless there are many monitors', async () => {
+    const first = await passing('first')
+    await reviewFleet(first.context)
+    await passing('second')
+    await reviewFleet(first.context)
+    expect(await counted()).toBe(2)
+    await importCopies(first)
+    await reviewFleet(first.context)
+    expect(await counted()).toBe(2)
   })
 
   test('that ends during the hold sends none of the held customer alerts', async () => {

@@ -134,7 +134,8 @@ export class AlertStory {
     await this.#own.admin.unsafe(`
       delete from pages; delete from incident_events; delete from incidents; delete from escalations;
       delete from alert_reviews; delete from destination_states;
-      update fleet set since_at = null, seen_at = null, blind_spell = null, watched = ${watched}`)
+      update fleet set since_at = null, seen_at = null, blind_spell = null, watched = ${watched},
+        counted_at = now() + interval '1 year'`)
     await this.scene.build(monitors, system, maintenance)
     return this
   }

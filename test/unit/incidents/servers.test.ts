@@ -51,4 +51,5 @@ test.each<[string, Omit<Contacted, 'port'>[] | Contacted[], string | null, strin
 test('many servers that fail at once are a large share, however many domains they have', () => {
   expect(outageCountsOf({ domains: 990, servers: 6 }, 1000)).toEqual({ failing: 6, watched: 16 })
   expect(outageCountsOf({ domains: 1, servers: 6 }, 10)).toEqual({ failing: 1, watched: 10 })
+  expect(outageCountsOf({ domains: 5, servers: 5 }, 3)).toEqual({ failing: 5, watched: 5 })
 })
