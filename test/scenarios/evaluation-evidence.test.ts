@@ -54,7 +54,6 @@ const location = (
   passed_ms: ago(86_400),
   address_since_ms: null,
   joined_ms: 0,
-  contradicted: 0,
   monitors_held: 1,
   ...changes,
 })

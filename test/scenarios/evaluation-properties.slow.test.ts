@@ -53,7 +53,7 @@ const drawnLocation = fc.record({
   lost: fc.boolean(),
   proved: fc.option(fc.integer({ min: 0, max: 4000 }), { nil: null }),
   passedAgoS: fc.constantFrom(null, 5000, 40 * 86_400),
-  contradicted: fc.constantFrom(0, 0, 0, 3),
+  contradicted: fc.constantFrom(false, false, false, true),
   slotAgoS: fc.option(fc.integer({ min: 0, max: 1200 }), { nil: null }),
   overdueAgoS: fc.option(fc.integer({ min: 0, max: 700 }), { nil: null }),
   tests: fc.array(drawnTest, { maxLength: 5 }),
@@ -82,13 +82,15 @@ const locationOf = (
         started_ms,
         finished_ms,
         outcome: test.outcome,
-        steps: test.doubted
-          ? inbox.lostSelfCheck
-          : test.proved
-            ? inbox.works
-            : hasPassedSince
-              ? inbox.workedLater
-              : inbox.unknown,
+        steps: drawn.contradicted
+          ? inbox.contradicted
+          : test.doubted
+            ? inbox.lostSelfCheck
+            : test.proved
+              ? inbox.works
+              : hasPassedSince
+                ? inbox.workedLater
+                : inbox.unknown,
       }
     })
     .toSorted((a, b) => b.started_ms - a.started_ms),
@@ -101,7 +103,6 @@ const locationOf = (
   passed_ms: drawn.passedAgoS === null ? null : nowMs - drawn.passedAgoS * s,
   address_since_ms: null,
   joined_ms: drawn.passedAgoS === null ? null : 0,
-  contradicted: drawn.contradicted,
   monitors_held: 1,
 })
 

@@ -285,7 +285,6 @@ export class Results {
       address_since_ms: null,
       // Every probe has passed its trial before the first problem. The shared worlds run the trials.
       joined_ms: 0,
-      contradicted: 0,
       monitors_held: 1,
     }
   }

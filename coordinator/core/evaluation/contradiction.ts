@@ -1,6 +1,6 @@
 /**
  * Detects mail that fails from one probe but passes from others. One such mail system has a problem with the
- * probe; many point to a faulty probe (`failsWidely` in verdict.ts). Times are UTC ms, corrected for clock
+ * probe; many point to a faulty probe (self-checks/fails-widely.ts). Times are UTC ms, corrected for clock
  * offset.
  */
 import type { Outcome } from '../../../common/wire/results.ts'

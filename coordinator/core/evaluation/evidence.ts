@@ -54,7 +54,6 @@ export type LocationEvidence<Test = TestFact> = {
   joined_ms: number | null
   /** It has not joined, and has failed while another location passed (fleet/trials.ts). */
   is_refused?: true
-  contradicted: number
   rejected_by?: number
   monitors_held: number
 }

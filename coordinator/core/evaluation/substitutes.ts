@@ -66,6 +66,5 @@ const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number)
   passed_ms: null,
   address_since_ms: null,
   joined_ms: null,
-  contradicted: 0,
   monitors_held: 0,
 })

@@ -2,6 +2,7 @@
 
 import { dayMs } from '../../../common/durations.ts'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
+import { failsWidely } from './self-checks/fails-widely.ts'
 import { type Leeway, weighFailure } from './self-checks/rule.ts'
 import type { StepState } from './self-checks/steps.ts'
 
@@ -76,8 +77,6 @@ export type LocationContext = {
   joined_ms: number | null
   /** The number of unrelated mail systems that reject the probe as a sender. */
   rejected_by?: number
-  /** The number of unrelated mail domains that fail for this probe but pass later from another region. */
-  contradicted: number
   monitors_held: number
 }
 
@@ -115,7 +114,10 @@ export function verdictOf(
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
   const passed_ms = (context.passed_ms ?? 0) < test.started_ms ? context.passed_ms : null
   const weight = weighFailure(test.steps, { locations_agree, may_repeat, passed_ms })
-  if (weight === 'void') return { verdict: 'abstain', reason: 'probe_broken' }
+  if (weight === 'void') {
+    const isContradicted = test.steps.some(({ source }) => source === 'contradiction')
+    return { verdict: 'abstain', reason: isContradicted ? 'fails_widely' : 'probe_broken' }
+  }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }
   const isAboutUser = test.stage === 'auth' || test.deferred_after_login
@@ -127,7 +129,6 @@ export function verdictOf(
   if (isTrial && has_responder && !wasAnswered && test.outcome === 'timeout')
     return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (isTrial && !is_last_resort) return { verdict: 'abstain', reason: 'not_joined' }
-  if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
   if (weight === 'counts' && !isTrial) return { verdict: 'fail', reason: 'failed' }
   if (weight === 'if_repeated' && !isTrial) return { verdict: 'fail', reason: 'failed', needs_retest: true }
   if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
@@ -146,23 +147,6 @@ export const isKnownSender = (
   context: Pick<LocationContext, 'passed_ms' | 'joined_ms'>,
 ): boolean =>
   hasJoined(atMs, context) && (context.passed_ms ?? Number.NEGATIVE_INFINITY) >= atMs - greylistMemoryMs
-
-/**
- * A probe that tests thousands of mail systems always finds a few that only it cannot reach. The threshold
- * therefore grows with the number of monitors, up to a limit.
- */
-const contradictedMin = 3
-const contradictedMax = 50
-const contradictedShare = 0.1
-
-/** The probe fails for many unrelated monitors that pass elsewhere, so it is the likely cause. */
-export function failsWidely({
-  contradicted,
-  monitors_held,
-}: Pick<LocationContext, 'contradicted' | 'monitors_held'>): boolean {
-  const tooMany = Math.min(contradictedMax, monitors_held * contradictedShare)
-  return contradicted >= Math.max(contradictedMin, tooMany)
-}
 
 /** Many unrelated mail systems reject the probe as a sender: its address is blocklisted or misconfigured. */
 export const isRejectedWidely = ({

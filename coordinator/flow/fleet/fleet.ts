@@ -1,7 +1,8 @@
 /** Finds probes that fail for many domains. */
 
 import { contradictionWindowMs, isContradicted } from '../../core/evaluation/contradiction.ts'
-import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
+import { failsWidely } from '../../core/evaluation/self-checks/fails-widely.ts'
+import { isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import { countWatchedDomains } from '../../store/alerting/mass-outage-hold.ts'
 import {

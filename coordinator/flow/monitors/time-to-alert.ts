@@ -1,6 +1,8 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
+
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { readMoment } from '../../core/evaluation/evaluate.ts'
+import { failsWidely } from '../../core/evaluation/self-checks/fails-widely.ts'
 import { expectedSteps } from '../../core/evaluation/self-checks/outlook.ts'
 import { isPass, latestVerdict, passVerdict, type TestWithVerdict } from '../../core/evaluation/verdict.ts'
 import {
@@ -91,6 +93,7 @@ function stepsAt(location: LatestTest, monitor: Shown, installation: Installatio
   return expectedSteps(monitor, {
     impairments,
     peer_checks,
+    fails_widely: failsWidely(location),
     has_relay: domain.relay != null,
     other_source: otherSourceOf(
       selfChecks,

@@ -8,6 +8,7 @@ import { sendsMail, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
+import { failsWidely } from '../../core/evaluation/self-checks/fails-widely.ts'
 import { type FailedTestContext, probeRecordOf } from '../../core/evaluation/self-checks/record.ts'
 import { readSteps } from '../../core/evaluation/self-checks/table.ts'
 import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
@@ -50,8 +51,13 @@ export async function loadEvidence(
       const { monitor, probe_id } = location
       const { state, rules, now_ms: nowMs, kind, target, port, target_domain: domain } = monitor
       const trouble_since_ms = troubleSinceMs(state, rules, { nowMs, sinceMs: sinceMsOf(monitor) })
+      const { customer_id, counts_by_customer: counts, monitors_held } = location
+      const contradicted = countFor(customer_id, location.contradicted, counts.contradicted)
       const around = {
-        record: probeRecordOf(otherTestsOf(probe_id, rowsOf(location)), location),
+        record: {
+          ...probeRecordOf(otherTestsOf(probe_id, rowsOf(location)), location),
+          fails_widely: failsWidely({ contradicted, monitors_held }),
+        },
         monitor: { kind, target, port, domain, trouble_since_ms },
       }
       return [location, rowsOf(location).map((row) => factOf(row, around))]
@@ -135,7 +141,6 @@ function factsOfProbe(
     ...(location.only_reconnected && { only_reconnected: true }),
     address_since_ms: location.address_since_ms,
     monitors_held: location.monitors_held,
-    contradicted: countFor(customer_id, location.contradicted, counts.contradicted),
     ...(rejected_by > 0 && { rejected_by: countFor(customer_id, rejected_by, counts.rejected_by) }),
   }
 }
@@ -163,9 +168,9 @@ function factOf(row: TestRow, { record, monitor }: Omit<FailedTestContext, 'test
 
 /** Whether the test abstains, now or if no self-check ever passes. Only then does the last pass matter. */
 const mayAbstain = (test: TestFact, location: LocationRow): boolean => {
-  const { rejected_by, contradicted, monitors_held, monitor, probe_id } = location
+  const { rejected_by, monitors_held, monitor, probe_id } = location
   const joined_ms = firstHoldingMs(location, [monitor.joined[probe_id]])
-  const context = { rejected_by, contradicted, monitors_held, joined_ms, passed_ms: null }
+  const context = { rejected_by, monitors_held, joined_ms, passed_ms: null }
   return (
     Boolean(test.login_delay_s) || verdictOf(test, context, Number.POSITIVE_INFINITY).verdict === 'abstain'
   )

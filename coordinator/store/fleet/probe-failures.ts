@@ -12,7 +12,7 @@ import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 import { isIgnoredNewcomer } from './joining.ts'
 
-/** How many of a probe's newest failures are read: enough for `failsWidely` in core/evaluation/verdict.ts. */
+/** How many of a probe's newest failures are read: enough for core/evaluation/self-checks/fails-widely.ts. */
 const failuresMax = 100
 
 type FailureOfCustomer = ProbeFailure & { customer_id: string; address: string | null }

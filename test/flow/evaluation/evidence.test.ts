@@ -75,7 +75,6 @@ describe.each([
         passed_ms: null,
         address_since_ms: null,
         joined_ms: expect.any(Number),
-        contradicted: 0,
         monitors_held: eu.monitors_held,
       })
       expect([about(assigned_ms), about(connected_ms)]).toEqual(

@@ -20,6 +20,7 @@ import {
   troubleSinceMs,
 } from '../../../coordinator/core/evaluation/needed-tests.ts'
 import { isDelayedResult } from '../../../coordinator/core/evaluation/past-outage.ts'
+import { failsWidely } from '../../../coordinator/core/evaluation/self-checks/fails-widely.ts'
 import { readSteps } from '../../../coordinator/core/evaluation/self-checks/table.ts'
 import { isPass, type TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { canRun } from '../../../coordinator/core/fleet/can-run.ts'
@@ -256,7 +257,8 @@ export class MonitorRow {
       port: null,
       trouble_since_ms: troubleSinceMs(this.state, rules, { nowMs, sinceMs }),
     }
-    const probeRecord = row.recordFor(incidentSinceMs)
+    const fails_widely = failsWidely({ contradicted: row.contradicted, monitors_held: monitorsHeldBy(id) })
+    const probeRecord = { ...row.recordFor(incidentSinceMs), fails_widely }
     tests.prove((test) => readSteps({ test, record: probeRecord, monitor }))
     return {
       probe_id: id,
@@ -282,7 +284,6 @@ export class MonitorRow {
       address_since_ms: null,
       joined_ms: record.joined_ms ?? null,
       ...(isRefusal(this.#trials[id]) && { is_refused: true }),
-      contradicted: row.contradicted,
       rejected_by: row.rejectedBy,
       monitors_held: monitorsHeldBy(id),
     }

@@ -85,7 +85,7 @@ export function playHistory({
     linked: (region, at) => !isIn(cut, region, at),
     alive: (region, at) => !isIn(dead, region, at),
     proves: (region, at) => !isIn(unproven, region, at),
-    contradicted: (region, at) => ({ contradicted: isIn(wide, region, at) ? 3 : 0, monitors_held: 1 }),
+    failsWidely: (region, at) => isIn(wide, region, at),
     coordinating: (at) => !away.some(({ from, to }) => at >= from && at < to),
   })
   for (const at of byHand.toSorted((a, b) => a - b)) {

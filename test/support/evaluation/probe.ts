@@ -49,14 +49,15 @@ const testsMax = 200
 export const evidenceOf = (
   probe: Probe,
   assignedMs: number,
-): Omit<LocationEvidence, 'domain' | 'lost' | 'joined_ms' | 'contradicted' | 'monitors_held'> => ({
+  failsWidely: boolean,
+): Omit<LocationEvidence, 'domain' | 'lost' | 'joined_ms' | 'monitors_held'> => ({
   probe_id: probe.region,
   region: probe.region,
   planned: probe.planned,
   assigned_ms: assignedMs,
   tests: probe.tests
     .slice(-testsMax)
-    .map((test) => test.factAfter(probe.proofMs))
+    .map((test) => test.factAfter(probe.proofMs, failsWidely))
     .sort((a, b) => b.started_ms - a.started_ms),
   overdue: probe.overdue,
   slot_started_ms: probe.slot,

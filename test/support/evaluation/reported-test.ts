@@ -24,7 +24,6 @@ const monitor = {
 export class ReportedTest {
   readonly #failure: FailedTestContext
   #fact: TestFact
-  #hasLaterPass = false
 
   constructor(ended: Omit<TestFact, 'steps'>, fate: Fate, checks: Checks) {
     const { outcome, started_ms, finished_ms } = ended
@@ -53,12 +52,15 @@ export class ReportedTest {
   }
 
   /** `passMs`: the start of the probe's newest message to another domain that came back. */
-  factAfter(passMs: number | null): TestFact {
-    if (this.#hasLaterPass || passMs === null || passMs < this.#fact.started_ms) return this.#fact
-    const returns = [{ domain: 'reference.example', boot_id, started_uptime_ms: passMs, reached: null }]
-    const record = { ...this.#failure.record, returns }
-    this.#hasLaterPass = true
-    this.#fact = { ...this.#fact, steps: readSteps({ ...this.#failure, record }) }
+  factAfter(passMs: number | null, fails_widely: boolean): TestFact {
+    const { record } = this.#failure
+    const isNewPass = record.returns.length === 0 && passMs !== null && passMs >= this.#fact.started_ms
+    if (!isNewPass && fails_widely === (record.fails_widely ?? false)) return this.#fact
+    const returns = isNewPass
+      ? [{ domain: 'reference.example', boot_id, started_uptime_ms: passMs, reached: null }]
+      : record.returns
+    this.#failure.record = { ...record, returns, fails_widely }
+    this.#fact = { ...this.#fact, steps: readSteps(this.#failure) }
     return this.#fact
   }
 }

@@ -47,8 +47,8 @@ export type Setting = {
   retired?: (region: string, at: number) => boolean
   /** A coordinator is running. */
   coordinating?: (at: number) => boolean
-  /** The evidence about the probe from its other monitors. */
-  contradicted?: (region: string, at: number) => { contradicted: number; monitors_held: number }
+  /** The probe fails for many other monitors that pass elsewhere. */
+  failsWidely?: (region: string, at: number) => boolean
   /** Many other mail systems reject the probe as a sender. */
   listed?: (region: string, at: number) => boolean
   /** The responder was installed before the probe was added. */

@@ -6,6 +6,7 @@ export const inbox = {
   workedLater: [{ step: 'inbox', state: 'works', source: 'pass_elsewhere', is_later: true }],
   unknown: [{ step: 'inbox', state: 'unknown', source: 'none' }],
   lostSelfCheck: [{ step: 'inbox', state: 'broken', source: 'reference' }],
+  contradicted: [{ step: 'inbox', state: 'broken', source: 'contradiction' }],
   impaired: [{ step: 'inbox', state: 'broken', source: 'impairment' }],
 } as const satisfies Record<string, readonly StepState[]>
 

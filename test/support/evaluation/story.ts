@@ -70,7 +70,7 @@ export class Story {
       linked: () => true,
       alive: () => true,
       coordinating: () => true,
-      contradicted: () => ({ contradicted: 0, monitors_held: 1 }),
+      failsWidely: () => false,
       retired: () => false,
       listed: () => false,
       isNew: () => false,
@@ -132,10 +132,10 @@ export class Story {
       locations: this.#probes
         .filter((probe) => this.#isPlanned(probe) || substitutes.includes(probe.region))
         .map((probe) => ({
-          ...evidenceOf(probe, startMs),
+          ...evidenceOf(probe, startMs, this.#setting.failsWidely(probe.region, this.second())),
           domain: this.#setting.domainOf(probe.region),
           lost: isLost(probe),
-          ...this.#setting.contradicted(probe.region, this.second()),
+          monitors_held: 4,
           rejected_by: this.#setting.listed(probe.region, this.second()) ? 3 : 0,
           joined_ms: this.#setting.isNew(probe.region) ? (this.#joinedMs.get(probe) ?? null) : 0,
         })),

@@ -166,10 +166,7 @@ function begun(scene: Scene): Story {
     listed: (region, at) => isIn(scene.listed, region, at),
     isNew: (region) => isIn(scene.new, region, 0),
     retired: (region, at) => isIn(scene.retired, region, at),
-    contradicted: (region, at) => ({
-      contradicted: isIn(scene.contradicted, region, at) ? 3 : 0,
-      monitors_held: 4,
-    }),
+    failsWidely: (region, at) => isIn(scene.contradicted, region, at),
     linked: (region, at) => !isIn(scene.cut, region, at),
     coordinating: (at) => !isIn(scene.away, null, at),
     domainOf: (region) =>

@@ -279,7 +279,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'wide-failure-votes',
-    file: 'coordinator/core/evaluation/verdict.ts',
+    file: 'coordinator/core/evaluation/self-checks/fails-widely.ts',
     find: 'return contradicted >= Math.max(contradictedMin, tooMany)',
     replace: 'return contradicted > contradictedMax + Math.max(contradictedMin, tooMany)',
     why: 'A probe that fails for many monitors that are well elsewhere abstains.',

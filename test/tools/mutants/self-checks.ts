@@ -100,8 +100,8 @@ export const selfCheckMutants: Mutant[] = [
   {
     name: 'reference-outranks-peers',
     file: `${folder}/table.ts`,
-    find: 'impairedBy(certainImpairments), peerAnswered,',
-    replace: 'impairedBy(certainImpairments), references, peerAnswered,',
+    find: 'contradictedWidely, peerAnswered,',
+    replace: 'contradictedWidely, references, peerAnswered,',
     why: 'A dead reference server costs nothing while peers answer.',
     caughtBy: table('a dead reference server costs nothing > no reply'),
   },

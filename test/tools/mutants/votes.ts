@@ -127,7 +127,7 @@ export const verdictMutants: Mutant[] = [
     name: 'greylisting-fails',
     file: 'coordinator/core/evaluation/verdict.ts',
     find: '!isKnownSender(test.started_ms, context)',
-    replace: 'context.contradicted < 0',
+    replace: 'context.monitors_held < 0',
     why: 'A deferral of a sender that has never passed is a first greylisting.',
     caughtBy: {
       file: verdict,

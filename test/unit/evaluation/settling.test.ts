@@ -41,7 +41,6 @@ const location = (region: string, tests: TestFact[]): LocationEvidence => ({
   lost: false,
   tests,
   overdue: [],
-  contradicted: 0,
   monitors_held: 1,
   domain: { region, asn: null, return_domain: `${region}.example` },
   assigned_ms: at(-9999),

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { outcomes } from '../../../common/outcomes.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
+import { failsWidely } from '../../../coordinator/core/evaluation/self-checks/fails-widely.ts'
 import {
   type LocationContext,
   latestVerdict,
@@ -26,7 +27,6 @@ const ended = (outcome: Outcome): TestFact => ({
 const proven: LocationContext = {
   passed_ms: startedMs - dayMs,
   joined_ms: 0,
-  contradicted: 0,
   monitors_held: 1,
 }
 const soon = startedMs + 601_000
@@ -120,8 +120,7 @@ describe('a probe fails widely', () => {
     [49, 4000, false],
     [50, 4000, true],
   ])('with %i mail systems of %i monitors', (contradicted, monitors_held, widely) => {
-    const said = verdictOf(ended('timeout'), { ...proven, contradicted, monitors_held }, later)
-    expect(said.verdict).toBe(widely ? 'abstain' : 'fail')
+    expect(failsWidely({ contradicted, monitors_held })).toBe(widely)
   })
 })
 

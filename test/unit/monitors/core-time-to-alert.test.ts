@@ -26,8 +26,6 @@ const location = (region: string, changes: Partial<TimedLocation> = {}): TimedLo
   lost: false,
   verdict: 'pass',
   steps: inbox.works,
-  contradicted: 0,
-  monitors_held: 1,
   ...changes,
 })
 const both = [location('eu'), location('us')]
@@ -113,7 +111,7 @@ describe("a monitor's maximum time to alert", () => {
     ],
     [
       'a probe fails for everybody',
-      [monitor, [location('eu'), location('us', { contradicted: 5, monitors_held: 10 })], atOnce, backing],
+      [monitor, [location('eu'), location('us', { steps: inbox.contradicted })], atOnce, backing],
       null,
       ['proof'],
     ],

@@ -62,7 +62,6 @@ function location(region: string, test: Partial<TestFact>): LocationEvidence {
     passed_ms: 0,
     address_since_ms: null,
     joined_ms: 0,
-    contradicted: 0,
     monitors_held: 10,
   }
 }
@@ -71,7 +70,7 @@ test.each<[string, Partial<TestFact>, Partial<LocationEvidence>, boolean | undef
   ['with a self-check is named', { steps: inbox.works }, {}, true],
   ['without one is named as unproven', {}, {}, false],
   ['whose self-check fails is not', { steps: inbox.lostSelfCheck }, {}, undefined],
-  ['at many other servers too is not', { steps: inbox.works }, { contradicted: 5 }, undefined],
+  ['at many other servers too is not', { steps: inbox.contradicted }, {}, undefined],
   ['and has gone offline is not', { steps: inbox.works }, { lost: true }, undefined],
   ['because its address is rejected is not', { outcome: 'blocked' }, {}, undefined],
 ])('a location that keeps failing %s', (_, failure, probe, isProven) => {

@@ -14,6 +14,7 @@ import {
 export type ProbeOutlook = {
   impairments: readonly Impairment[]
   has_relay: boolean
+  fails_widely?: boolean
   peer_checks: Pick<PeerChecks, 'port_25' | 'inbox'> | null | undefined
   /** A reference server answers it, or its tests of other domains are frequent enough to show any step. */
   other_source: 'reference' | 'pass_elsewhere' | null
@@ -37,4 +38,8 @@ function currentStateOf(step: ProbeStep, probe: ProbeOutlook): StepState {
 }
 
 export const expectedSteps = (plan: Pick<TestPlan, 'kind' | 'target'>, probe: ProbeOutlook): StepState[] =>
-  stepsOfPlan(plan, probe.has_relay).map((step) => currentStateOf(step, probe))
+  stepsOfPlan(plan, probe.has_relay).map((step, index, { length }) =>
+    probe.fails_widely && index === length - 1
+      ? { step, state: 'broken', source: 'contradiction' }
+      : currentStateOf(step, probe),
+  )

@@ -84,6 +84,7 @@ export type ProbeRecord = OtherTests & {
   /** When mail last arrived while its peers were answering its messages, or 0. */
   peer_message_ms: number
   has_relay?: boolean
+  fails_widely?: boolean
 }
 
 /** What a probe last said about itself at `health_ms`, and what has been found wrong with it. */

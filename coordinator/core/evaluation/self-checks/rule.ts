@@ -1,6 +1,6 @@
 /** Whether a failure is the customer's or ours, from the states of the steps that it depends on. */
 import { dnsCacheMs } from '../../../../common/limits.ts'
-import type { StepState } from './steps.ts'
+import type { StepSource, StepState } from './steps.ts'
 
 /**
  * `if_repeated`: a second failed test stands in for the missing evidence. `unproven`: it does not count, but
@@ -17,6 +17,9 @@ export type Leeway = {
   passed_ms?: number | null
 }
 
+/** The operator is told of these as faults of the probe. */
+const faults: readonly StepSource[] = ['impairment', 'contradiction']
+
 /** How much a failure counts, given the state of the probe's own steps. */
 export function weighFailure(found: readonly StepState[], leeway: Leeway = {}): FailureWeight {
   const { locations_agree, may_repeat, passed_ms } = leeway
@@ -25,7 +28,7 @@ export function weighFailure(found: readonly StepState[], leeway: Leeway = {}): 
     ({ step, since_ms }) =>
       !(step === 'sender' && since_ms !== undefined && (passed_ms ?? 0) > since_ms + dnsCacheMs),
   )
-  if (steps.some(({ state, source }) => state === 'broken' && source === 'impairment')) return 'void'
+  if (steps.some(({ state, source }) => state === 'broken' && faults.includes(source))) return 'void'
   const has = (wanted: StepState['state']) =>
     steps.some(({ state, if_alone }) => state === wanted || (if_alone === wanted && !isCleared))
   const isCleared = locations_agree === true && allWork(steps)

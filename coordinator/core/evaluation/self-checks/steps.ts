@@ -28,6 +28,7 @@ export type ProbeStep =
 
 export type StepSource =
   | 'impairment'
+  | 'contradiction'
   | 'peer'
   | 'control_message'
   | 'control_lookup'

@@ -60,6 +60,11 @@ const ownDomainMissing: Look = (step, { test }) =>
   test.reason_code === 'own_domain_missing' &&
   stepsBrokenBy.return_domain_missing.includes(step) && { state: 'broken', source: 'impairment' }
 
+/** Nothing shows which step is at fault, so the one at which the test failed is marked. */
+const contradictedWidely: Look = (step, { test, record, monitor }) =>
+  record.fails_widely === true &&
+  step === stepsOfFailure(test, monitor).at(-1) && { state: 'broken', source: 'contradiction' }
+
 const peerSteps: readonly ProbeStep[] = ['resolving', 'port_25', 'inbox']
 
 const peerAnswered: Look = (step, { test }) =>
@@ -151,6 +156,7 @@ const passedElsewhere: Look = (step, failure) => {
 
 const looks: readonly Look[] = [
   impairedBy(certainImpairments),
+  contradictedWidely,
   peerAnswered,
   controlMessageArrived,
   lookupWorked,

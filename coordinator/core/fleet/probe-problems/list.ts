@@ -3,7 +3,8 @@
  * so they cannot disagree. A problem that merely follows from another is left out.
  */
 import { secondMs } from '../../../../common/durations.ts'
-import { failsWidely, isRejectedWidely } from '../../evaluation/verdict.ts'
+import { failsWidely } from '../../evaluation/self-checks/fails-widely.ts'
+import { isRejectedWidely } from '../../evaluation/verdict.ts'
 import { amount } from '../../text/numbers.ts'
 import type { ProbeFact, Surroundings } from '../probe-fact.ts'
 import { withDoctor } from './doctor.ts'

@@ -6,7 +6,6 @@
 import type { ProbeOutlook } from '../../evaluation/self-checks/outlook.ts'
 import { weighFailure } from '../../evaluation/self-checks/rule.ts'
 import type { StepState } from '../../evaluation/self-checks/steps.ts'
-import { failsWidely } from '../../evaluation/verdict.ts'
 import type { ChannelKind } from '../../notifications/channels.ts'
 import type { SmsDelivery } from '../../notifications/sms/delivery.ts'
 import {
@@ -40,8 +39,6 @@ export type ReferenceSelfCheck = { reference: string; domain: string; returned: 
 export type TimedLocation = CurrentLocation & {
   /** The present state of the steps that its tests depend on. */
   steps: readonly StepState[]
-  contradicted: number
-  monitors_held: number
 }
 
 /** The steps of the escalation policy, and how each can notify somebody; null: there is no policy. */
@@ -71,8 +68,7 @@ export function timeToAlert(
     : locations
   const activeBoundS = boundS(monitor, activeLocations(assumed))
   const may_repeat = monitor.quorum === 1 && installation.references.length === 0
-  const weightOf = (location: TimedLocation) =>
-    failsWidely(location) ? 'void' : weighFailure(location.steps, { may_repeat })
+  const weightOf = (location: TimedLocation) => weighFailure(location.steps, { may_repeat })
   const counting = assumed.map((location) =>
     ['counts', 'if_repeated'].includes(weightOf(location)) ? location : { ...location, lost: true },
   )
