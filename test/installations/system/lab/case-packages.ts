@@ -11,6 +11,7 @@ import { winePackages } from './wine.ts'
 
 const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
 const caddy: Wanted = ['caddy', '/usr/bin/caddy']
+const rspamd: Wanted = ['rspamd', '/usr/bin/rspamadm']
 const dnssec: Wanted[] = [
   ['nsd', '/usr/sbin/nsd'],
   ['unbound', '/usr/sbin/unbound'],
@@ -19,12 +20,10 @@ const dnssec: Wanted[] = [
 
 /** Keyed by the case's name. */
 const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
-  defaults: [['postgrey', '/usr/sbin/postgrey'], faketimePackage],
+  defaults: [faketimePackage],
+  deferrals: [rspamd, ['postgrey', '/usr/sbin/postgrey']],
   deliverability: [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
-  'dmarc-reports': [
-    ['rspamd', '/usr/bin/rspamadm'],
-    ['redis-server', '/usr/bin/redis-server'],
-  ],
+  'dmarc-reports': [rspamd, ['redis-server', '/usr/bin/redis-server']],
   'event-sink': winePackages,
   forwards: [['dovecot-sieve', '/usr/bin/sievec']],
   imail: winePackages,

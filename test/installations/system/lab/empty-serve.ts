@@ -1,4 +1,5 @@
 /** `mailscout serve` on a host of its own, from an empty folder, with the monitors that the wizard makes. */
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Discovery } from '../../../../coordinator/contract/monitors/discoveries.ts'
 import { ownCustomerId as customer_id } from '../../../../coordinator/core/operations/built-in.ts'
@@ -9,7 +10,7 @@ import type { MailHost } from './mail-host.ts'
 import type { Host } from './network.ts'
 import { SmsGateway } from './sms-gateway.ts'
 import { startCenter } from './start.ts'
-import { until } from './until.ts'
+import { never, until } from './until.ts'
 
 export const anna = { password: 'her-password', phone: '+61400030000' }
 const patiently = { withinMs: 120_000, everyMs: 1000 }
@@ -17,6 +18,8 @@ const patiently = { withinMs: 120_000, everyMs: 1000 }
 export type Wish = {
   /** The roles to tick besides the recommended ones. */
   also?: readonly string[]
+  /** The roles to tick instead of the recommended ones. */
+  only?: readonly string[]
   /** The responder's bundle, for a round trip. */
   responder?: string
   preset?: 'quick' | 'classic'
@@ -59,6 +62,11 @@ export async function startEmptyServe(lab: Lab, host: Host, settings: Record<str
     monitors,
     awaitAllUp,
     texts,
+    received: () => sms.received(anna.phone),
+    async noDown(forMs: number): Promise<void> {
+      await never('a DOWN', () => texts(/DOWN/).length > 0, forMs)
+      assert.deepEqual(texts(/DOWN/), [])
+    },
     add,
     results: (id: string) => api.list<Result>(`/v1/monitors/${id}/results?limit=200`),
     incidents: () => api.list<Incident>('/v1/incidents'),
@@ -67,9 +75,12 @@ export async function startEmptyServe(lab: Lab, host: Host, settings: Record<str
         withinMs,
         everyMs: 500,
       }),
-    async runWizard(server: MailHost, { also = [], responder, preset = 'quick' }: Wish = {}): Promise<void> {
+    async runWizard(server: MailHost, wish: Wish = {}): Promise<void> {
+      const { also = [], only, responder, preset = 'quick' } = wish
       const user = `anna@${server.domain}`
-      const ticked = (await discover(api, user)).filter((one) => one.recommended || also.includes(one.role))
+      const ticked = (await discover(api, user)).filter(
+        ({ role, recommended }) => only?.includes(role) ?? (recommended || also.includes(role)),
+      )
       const testAddress = server.addUser('scout')
       // The first test message must wait for the responder.
       server.setForward('scout', '"|exit 75"')

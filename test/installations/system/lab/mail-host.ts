@@ -20,7 +20,7 @@ import {
 import { join } from 'node:path'
 import { blockList, type MailDomain } from './dns.ts'
 import type { Host } from './network.ts'
-import { mainCf, masterCf } from './postfix.ts'
+import { mainCf, masterCf, shortWaits } from './postfix.ts'
 import { awaitPort, isListening, mustRunInside, type Program, type Programs } from './processes.ts'
 import { until } from './until.ts'
 
@@ -112,6 +112,17 @@ export class MailHost {
     await until(`${this.hostname} to be free of Postfix`, async () => !(await isListening(this.host, 25)), {
       withinMs: 60_000,
     })
+  }
+
+  /** Runs `postconf` with these arguments, and reloads Postfix. */
+  async reconfigure(...args: readonly string[]): Promise<void> {
+    await mustRunInside(this.host, ['postconf', ...args])
+    await mustRunInside(this.host, ['postfix', 'reload'])
+  }
+
+  /** Deferred mail is then first retried after five to ten minutes, as Postfix does by default. */
+  async useDefaultWaits(): Promise<void> {
+    await this.reconfigure('-X', ...Object.keys(shortWaits))
   }
 
   get running(): boolean {

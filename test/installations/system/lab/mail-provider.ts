@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Dovecot } from './dovecot.ts'
 import type { Lab } from './lab.ts'
 import type { MailHost } from './mail-host.ts'
-import { awaitPort, mustRunInside } from './processes.ts'
+import { awaitPort } from './processes.ts'
 
 export type MailProvider = MailHost & { dovecot: Dovecot }
 
@@ -39,8 +39,7 @@ service auth {
     'smtpd_recipient_restrictions=',
   ]
   const service = `587 inet n - n - - smtpd -o ${options.join(' -o ')}`
-  await mustRunInside(mailHost.host, ['postconf', '-M', `587/inet=${service}`])
-  await mustRunInside(mailHost.host, ['postfix', 'reload'])
+  await mailHost.reconfigure('-M', `587/inet=${service}`)
   await awaitPort(mailHost.host, 587)
   return Object.assign(mailHost, { dovecot })
 }

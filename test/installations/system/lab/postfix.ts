@@ -14,7 +14,16 @@ export type PostfixSettings = {
   answerCommand: string
 }
 
+export const shortWaits = {
+  queue_run_delay: '5s',
+  minimal_backoff_time: '5s',
+  maximal_backoff_time: '10s',
+  transport_retry_time: '5s',
+  smtp_connect_timeout: '10s',
+}
+
 export function mainCf(settings: PostfixSettings): string {
+  const waits = Object.entries(shortWaits).map(([name, value]) => `${name} = ${value}`)
   return `compatibility_level = 3.6
 queue_directory = ${settings.directory}/spool
 data_directory = ${settings.directory}/data
@@ -42,11 +51,7 @@ smtp_tls_security_level = may
 smtpd_client_connection_count_limit = 0
 
 # Short waits, so that tests stay short.
-queue_run_delay = 5s
-minimal_backoff_time = 5s
-maximal_backoff_time = 10s
-transport_retry_time = 5s
-smtp_connect_timeout = 10s
+${waits.join('\n')}
 `
 }
 

@@ -27,6 +27,10 @@ export async function until<T>(
   }
 }
 
+/** Returns two seconds before this UTC time, which may be up to six minutes away. */
+export const untilJustBefore = (atMs: number) =>
+  until('the next tests', () => Date.now() >= atMs - 2000, { withinMs: 360_000 })
+
 /** Watches for `forMs` that `probe` stays false: the only way to assert that something does not happen. */
 export async function never(
   what: string,

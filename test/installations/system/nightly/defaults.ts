@@ -12,11 +12,10 @@ import { Database } from '../lab/database.ts'
 import { anna, type EmptyServe, startEmptyServe, type Wish } from '../lab/empty-serve.ts'
 import { fakeClock } from '../lab/fake-clock.ts'
 import { addMailProvider, type MailProvider } from '../lab/mail-provider.ts'
-import { awaitPort, mustRunInside } from '../lab/processes.ts'
-import { never, until } from '../lab/until.ts'
+import { until, untilJustBefore } from '../lab/until.ts'
 
 const lab = useLab()
-const names = ['restart', 'relayed', 'cached', 'twice', 'first', 'second', 'grey', 'clock', 'skew'] as const
+const names = ['restart', 'relayed', 'cached', 'twice', 'first', 'second', 'clock', 'skew'] as const
 type Name = (typeof names)[number]
 const alertMsMax = 3 * minuteMs
 
@@ -50,9 +49,6 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
     return served
   }
 
-  const noDown = (served: EmptyServe, forMs: number) =>
-    never('a DOWN', () => served.texts(/DOWN/).length > 0, forMs)
-
   /** Returns the time of the slowest monitor's next scheduled test. The others share its schedule. */
   async function awaitScheduledTests(served: EmptyServe): Promise<number> {
     const [slowest] = (await served.monitors()).toSorted((a, b) => b.period_s - a.period_s)
@@ -66,9 +62,6 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
     return await until('a scheduled test', slotMs, { withinMs, everyMs: 1000 })
   }
 
-  const untilJustBefore = (atMs: number) =>
-    until('the next tests', () => Date.now() >= atMs - 2000, { withinMs: 5 * minuteMs })
-
   test('a restart of a minute alerts nobody', async (t) => {
     const server = serverOf('restart')
     const served = await serve(t, 'restart', direct('restart'))
@@ -81,10 +74,10 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
     ] as const) {
       await untilJustBefore(testedMs + minute * minuteMs)
       await service.stop()
-      await noDown(served, minuteMs)
+      await served.noDown(minuteMs)
       await service.start()
     }
-    await noDown(served, 2.5 * minuteMs)
+    await served.noDown(2.5 * minuteMs)
     await served.awaitAllUp()
     for (const { id, kind, name } of await served.monitors()) {
       const hasFailed = (await served.results(id)).some(({ outcome }) => outcome === 'unreachable')
@@ -98,9 +91,9 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
     // So late that the test messages of minute 5 reach their short timeout without an uplink.
     await untilJustBefore((await awaitScheduledTests(served)) + 3.25 * minuteMs)
     const reconnect = lab.network.faults.isolate(hostOf(name))
-    await noDown(served, 5 * minuteMs)
+    await served.noDown(5 * minuteMs)
     reconnect()
-    await noDown(served, minuteMs)
+    await served.noDown(minuteMs)
     await served.awaitAllUp(4 * minuteMs)
     assert.deepEqual(served.texts(/DOWN/), [])
     assert.notDeepEqual(served.texts(/our probe has no DNS or uplink/), [])
@@ -154,29 +147,6 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
       both.map(({ domain }) => served.awaitText(new RegExp(`^DOWN.*${domain}`), 1, alertMsMax)),
     )
     assert.deepEqual(served.texts(/UNCONFIRMED|MAYBE/), [])
-  })
-
-  test('switching on postgrey alerts nobody', async (t) => {
-    const { host, domain } = serverOf('grey')
-    const served = await serve(t, 'grey', direct('grey'))
-    await served.add(domain, [{ kind: 'smtp', target: { address: `anna@${domain}` } }])
-    await served.awaitAllUp()
-    const folder = join(lab.directory, 'postgrey')
-    await mustRunInside(host, ['install', '-d', '-o', 'postgrey', folder])
-    const command = ['/usr/sbin/postgrey', '--inet=127.0.0.1:10023', `--dbdir=${folder}`]
-    lab.programs.start({ name: 'postgrey', at: host, command })
-    await awaitPort(host, 10_023)
-    await mustRunInside(host, [
-      'postconf',
-      'smtpd_recipient_restrictions=check_policy_service inet:127.0.0.1:10023',
-    ])
-    await mustRunInside(host, ['postfix', 'reload'])
-    await noDown(served, 6 * minuteMs)
-    await served.awaitAllUp()
-    const [monitor] = await served.monitors()
-    const results = await served.results(monitor?.id ?? '')
-    assert.ok(results.some(({ detail }) => detail.server_words?.includes('Greylisted')))
-    assert.deepEqual(await served.incidents(), [])
   })
 
   /** The other services need a valid certificate, and an hour ago the lab's did not exist. */

@@ -7,13 +7,11 @@ import { join } from 'node:path'
 import type { MailHost } from '../mail-host.ts'
 import { relayPorts } from '../postfix.ts'
 import { awaitPort, mustRunInside, type Programs, runInside } from '../processes.ts'
+import { configurationFile, rspamdEnv as env, startRspamd } from '../rspamd.ts'
 import { makeDkimKey } from './dkim-key.ts'
 
-const milterPort = 11_332
 const redisPort = 6379
 const selector = 'reports'
-/** Rspamd's days begin at local midnight. */
-const env = { TZ: 'UTC' }
 
 export const dayMs = 86_400_000
 
@@ -21,7 +19,6 @@ export class Rspamd {
   readonly #programs: Programs
   readonly #mailHost: MailHost
   readonly #directory: string
-  readonly #file: string
   readonly #key = makeDkimKey()
 
   constructor(programs: Programs, mailHost: MailHost, directory: string) {
@@ -29,13 +26,9 @@ export class Rspamd {
     this.#programs = programs
     this.#mailHost = mailHost
     this.#directory = directory
-    this.#file = join(directory, 'rspamd.conf')
     writeFileSync(join(directory, 'calendar.lua'), calendar(directory))
     this.setDay(Date.now())
-    writeFileSync(this.#file, configuration(directory, mailHost))
     writeFileSync(join(directory, 'dkim.pem'), this.#key.privateKey)
-    // Rspamd finds organizational domains only under the suffixes that it knows.
-    writeFileSync(join(directory, 'suffixes'), 'test\n')
   }
 
   /** The TXT records that authenticate its reports, keyed by name. */
@@ -52,16 +45,13 @@ export class Rspamd {
     const redis = ['redis-server', '--bind', '127.0.0.1', '--port', String(redisPort), '--save', '']
     this.#programs.start({ name: 'redis', at, command: redis, cwd: this.#directory })
     await awaitPort(at, redisPort)
-    const rspamd = this.#programs.start({
-      name: 'rspamd',
-      at,
-      command: ['rspamd', '--no-fork', '--config', this.#file],
-      env,
-      user: '_rspamd',
+    const switchOn = await startRspamd(this.#programs, this.#mailHost, {
+      directory: this.#directory,
+      modules: ['spf', 'dmarc', 'dkim_signing'],
+      filters: 'dkim',
+      settings: settings(this.#directory, this.#mailHost),
     })
-    await rspamd.awaitLog(/starting rspamd_proxy process/)
-    await mustRunInside(at, ['postconf', `smtpd_milters = inet:127.0.0.1:${milterPort}`])
-    await mustRunInside(at, ['postfix', 'reload'])
+    await switchOn()
   }
 
   /** From now on, mail is counted for the UTC day of this time. */
@@ -78,9 +68,10 @@ export class Rspamd {
     const date = new Date(timeMs).toISOString().slice(0, 10).replaceAll('-', '')
     // This is `rspamadm dmarc_report`, which reads the date before its configuration could load the calendar.
     const script = join(this.#directory, 'report.lua')
+    const file = configurationFile(this.#directory)
     const lines = [
       `dofile('${this.#directory}/calendar.lua')`,
-      `require('rspamadm/dmarc_report').handler({'--config', '${this.#file}', '${date}'})`,
+      `require('rspamadm/dmarc_report').handler({'--config', '${file}', '${date}'})`,
     ]
     writeFileSync(script, lines.join('\n'))
     const { stdout, stderr } = await runInside(at, ['rspamadm', 'lua', '--batch', script], { env })
@@ -106,38 +97,10 @@ end
 }
 
 /** Only some scores come from Debian's configuration, so it asks no maps, blocklists or fuzzy servers. */
-function configuration(directory: string, { domain, hostname }: MailHost): string {
+function settings(directory: string, { domain, hostname }: MailHost): string {
   return `lua = "${directory}/calendar.lua";
-options {
-  filters = "dkim";
-  url_tld = "${directory}/suffixes";
-  disable_hyperscan = true;
-  # By default all private addresses are local, and mail from them is not checked.
-  local_addrs = ["127.0.0.0/8"];
-}
-logging {
-  type = "console";
-  level = "info";
-}
-modules {
-  path = "$PLUGINSDIR/spf.lua";
-  path = "$PLUGINSDIR/dmarc.lua";
-  path = "$PLUGINSDIR/dkim_signing.lua";
-}
-worker "rspamd_proxy" {
-  bind_socket = "127.0.0.1:${milterPort}";
-  count = 1;
-  milter = true;
-  upstream "local" {
-    default = true;
-    self_scan = true;
-  }
-}
 group "policies" {
   .include "$CONFDIR/scores.d/policies_group.conf"
-}
-actions {
-  reject = 100;
 }
 redis {
   servers = "127.0.0.1:${redisPort}";
