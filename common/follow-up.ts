@@ -1,4 +1,5 @@
 /** The timing of follow-up tests. Probes follow it, and the coordinator derives the time to alert from it. */
+import { usualGreylistingS } from './greylisting.ts'
 
 /** Applies to monitors whose replies normally take at most half this long. */
 export const overdueSMin = 30
@@ -32,3 +33,10 @@ export function followUpTimes({ overdue_s, slow_s, timeout_s }: Timed): FollowUp
   const times = timesFor(Math.max(overdue_s, Math.ceil((slow_s - 60) / 2)))
   return times.timeoutS <= timeout_s ? times : null
 }
+
+/**
+ * How long after a relayed message a new one passes greylisting, without waiting for the relay's retry. The
+ * first message is taken to have reached the server by the time that it was overdue.
+ */
+export const relayWaitS = (times: FollowUpTimes | null): number =>
+  usualGreylistingS + (times?.overdueS ?? overdueSMin)

@@ -13,16 +13,28 @@ export const isServerError = (response: string): boolean =>
 
 export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.test(response)
 
-/** A server normally greylists only once it knows the recipient. */
-const recipientStages = ['rcpt', 'data', 'accept']
+/** A server normally greylists only once it knows the sender. */
+const senderStages = ['mail', 'rcpt', 'data', 'accept']
+/** Before that, a server that puts clients off says so with a policy status (RFC 3463). */
+const openingStages = ['connect', 'banner', 'ehlo']
+const policyStatus = /^4\d\d[ -]4\.7\./
 
 /**
- * Greylisting has no code of its own, so any deferral of a recipient or message may be greylisting unless it
- * names another cause. It is meant for strangers, so after a login it has to be named.
+ * Whether a deferral gives no reason that we know. Only time tells greylisting from a dead filter then.
+ * Greylisting is meant for strangers, so after a login the server itself is taken to be at fault.
  */
+export const isUnexplained = (deferral: string, stage: string, isAfterLogin = false): boolean =>
+  !isAfterLogin &&
+  (senderStages.includes(stage) || (openingStages.includes(stage) && policyStatus.test(deferral))) &&
+  !namesGreylisting(deferral) &&
+  !serverError.test(deferral) &&
+  !deadMilter.test(deferral)
+
 export const fitsGreylisting = (deferral: string, stage: string, isAfterLogin = false): boolean =>
-  namesGreylisting(deferral) ||
-  (!isAfterLogin &&
-    recipientStages.includes(stage) &&
-    !serverError.test(deferral) &&
-    !deadMilter.test(deferral))
+  namesGreylisting(deferral) || isUnexplained(deferral, stage, isAfterLogin)
+
+/** The default delay of postgrey, Rspamd and most others. */
+export const usualGreylistingS = 300
+
+/** An unexplained deferral is no greylisting if a retry this much later is deferred too. */
+export const deferralLastsMs = (usualGreylistingS + 60) * 1000

@@ -13,6 +13,8 @@ export type ReasonCode =
   | 'no_such_server'
   /** The probe's own return domain was missing from DNS when the test ended. */
   | 'own_domain_missing'
+  /** The server rejects by policy, but names nothing of the probe's. */
+  | 'names_no_sender'
   | 'connection_refused'
   | 'connection_reset'
   | 'no_route'

@@ -125,7 +125,7 @@ export const ResultDetail = strict({
   network_ok: Type.Optional(Type.Boolean()),
   /** Whether the step that failed worked with another probe meanwhile. */
   peer_check: Type.Optional(PeerCheck),
-  /** Evidence for the diagnosis, which never affects the outcome. */
+  /** Why the MX does not take a relayed test's recipient. With a short timeout, it said so twice. */
   mx_answer: Type.Optional(MxAnswer),
   /** Instead of `mx_answer`, if the MX accepts the recipient. */
   mx_accepts: Type.Optional(Type.Boolean()),

@@ -1090,6 +1090,7 @@ create table monitors (
   slowed_by jsonb,
   derive_at timestamptz,
   reviewed_for text not null default '',
+  relayed boolean not null default false,
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),

@@ -708,6 +708,7 @@ export type Tables = {
     slowed_by: unknown
     derive_at: number | null
     reviewed_for: string
+    relayed: boolean
   }
   onboarding_records: {
     customer_id: string

@@ -49,7 +49,7 @@ export class PeerChecker {
   #testsPort25 = true
 
   constructor(options: Options) {
-    const { runtime, exchangeMessages } = options
+    const { runtime } = options
     this.#options = options
     this.#rounds = {
       port_25: new CheckRounds({
@@ -60,7 +60,7 @@ export class PeerChecker {
       }),
       inbox: new CheckRounds({
         runtime,
-        ask: exchangeMessages,
+        ask: (...asked) => this.#exchangeMessages(...asked),
         headStartMs: 15_000,
         pauseMs: messagePauseMs,
       }),
@@ -141,6 +141,16 @@ export class PeerChecker {
     const isFailing = (this.#rounds.port_25.latest() ?? 'passed') !== 'passed'
     if (peer.uses_account && need !== 'failure' && !this.#testsPort25 && !isFailing) done('not_tried')
     else this.#options.openSession(peer, need, done)
+  }
+
+  /** A session shows the coordinator whether the peer's inbox is closed, so it must not wait for its turn. */
+  #exchangeMessages(...[peer, need, done]: Parameters<AskPeer>): void {
+    const startedMs = this.#options.runtime.monotonicMs()
+    this.#options.exchangeMessages(peer, need, (response) => {
+      const hasJustStopped = response === 'silent' && this.#rounds.port_25.latest() === 'passed'
+      if (hasJustStopped && !peer.uses_account) this.#rounds.port_25.request(startedMs, 'routine')
+      done(response)
+    })
   }
 
   #needOf(order: TestOrder): Need {

@@ -1,19 +1,23 @@
 /**
- * A relay does not say how far a message got. So when one is overdue, the probe asks the MX directly whether
- * it takes the recipient, without sending a message.
+ * Asks the MX directly whether it takes the recipient of an overdue message, without sending one. A relay
+ * does not say how far a message got.
  */
 
 import { namesGreylisting } from '../../common/greylisting.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
+import type { PeerCheck } from '../../common/wire/peers.ts'
 import type { Abilities, MxAnswer } from '../../common/wire/results.ts'
 import { checkService, type ServiceResult } from '../checks/service.ts'
 import type { Port25 } from '../port-25.ts'
 import { lacksRoute } from './own-network.ts'
 
 /** Undefined if the MX's answer says nothing about the relay's message. */
-export type AskMx = (address: string, signal: AbortSignal) => Promise<MxAnswer | 'accepts' | undefined>
+export type AskMx = (address: string, how: How) => PromiseLike<MxAnswer | 'accepts' | undefined>
+
+/** `checkPeers` opens a session on port 25 with a peer, which may be the probe's own provider. */
+type How = { deadlineMs: number; signal: AbortSignal; checkPeers: () => Promise<PeerCheck | undefined> }
 
 type Options = {
   runtime: Runtime
@@ -24,11 +28,9 @@ type Options = {
   heloName?: () => string | undefined
 }
 
-const deadlineMs = 45_000
-
 export const createAskMx =
   ({ runtime, resolver, policy, port25, sender, heloName }: Options): AskMx =>
-  async (address, signal) => {
+  async (address, { deadlineMs, signal, checkPeers }) => {
     if (port25.state() === 'blocked') return undefined
     const result = await checkService(
       { kind: 'smtp', target: { address, port: smtpPort, tls: 'opportunistic' } },
@@ -46,7 +48,9 @@ export const createAskMx =
         notePort25: (at, what) => what === 'answered' && port25.note(at, what),
       },
     )
-    if (signal.aborted) return undefined
+    // Relayed tests say nothing about the probe's own port 25.
+    const peerCheck = result.outcome === 'unreachable' && !signal.aborted ? await checkPeers() : undefined
+    if (signal.aborted || (peerCheck ?? 'passed') !== 'passed') return undefined
     return result.outcome === 'ok' ? 'accepts' : answerOf(result, port25.state())
   }
 

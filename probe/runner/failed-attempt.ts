@@ -9,7 +9,7 @@ import { responseCharsMax } from '../../common/limits.ts'
 import type { ReasonCode } from '../../common/reason-codes.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
 import type { Reach, ResultDetail } from '../../common/wire/results.ts'
-import { isAboutProbe } from './refusal.ts'
+import { isAboutProbe, namesProbe } from './refusal.ts'
 import type { Failure } from './round-trip-state.ts'
 
 export function failureOf(error: unknown): Failure {
@@ -38,22 +38,24 @@ export function reachOf({
 /** X.7.X codes usually concern our address, but every login rejection has one (RFC 4954 §6). */
 const securityCode = /\b[45]\.7\.\d{1,3}\b/g
 
+function responseIs(test: typeof isAboutProbe, error: DialogueFailure): boolean {
+  if (error.reply === undefined) return false
+  return error.stage === 'auth'
+    ? test(undefined, responseIn(error).replaceAll(securityCode, ''))
+    : test(error.reply.enhanced, responseIn(error))
+}
+
 function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permanent'> {
-  const { category, stage, reply } = error
-  const aboutUs =
-    reply !== undefined &&
-    (stage === 'auth'
-      ? isAboutProbe(undefined, responseIn(error).replaceAll(securityCode, ''))
-      : isAboutProbe(reply.enhanced, responseIn(error)))
+  const { category, stage } = error
   switch (category) {
     case 'permanent':
       // Microsoft may refuse a password only at MAIL, with a code that otherwise means a blocked address.
       if (stage === 'auth' || loginAdvice(responseIn(error))) return { outcome: 'auth', permanent: false }
-      return { outcome: aboutUs ? 'blocked' : 'refused', permanent: true }
+      return { outcome: responseIs(isAboutProbe, error) ? 'blocked' : 'refused', permanent: true }
     case 'unsupported':
       return { outcome: 'refused', permanent: true }
     case 'temporary':
-      return { outcome: aboutUs ? 'blocked' : 'deferred', permanent: false }
+      return { outcome: responseIs(namesProbe, error) ? 'blocked' : 'deferred', permanent: false }
     case 'tls':
       return { outcome: 'tls', permanent: false }
     case 'connection':
@@ -124,8 +126,11 @@ export function preferredMxOf(attempt: Attempt | undefined): Pick<ResultDetail, 
   }
 }
 
-const reasonCodeOf = (error: DialogueFailure): ReasonCode | undefined =>
-  error.reasonCode ?? (evaluationOf(error).outcome === 'unreachable' ? 'session_failed' : undefined)
+function reasonCodeOf(error: DialogueFailure): ReasonCode | undefined {
+  const { outcome } = evaluationOf(error)
+  if (outcome === 'blocked' && !responseIs(namesProbe, error)) return 'names_no_sender'
+  return error.reasonCode ?? (outcome === 'unreachable' ? 'session_failed' : undefined)
+}
 
 export function serverAt(server: {
   host: string

@@ -19,7 +19,7 @@ import { bounceDetail } from './bounce-detail.ts'
 import type { Journal, PastTest } from './journal.ts'
 import type { LateCopies } from './late-copies.ts'
 import { isOwnRecipient } from './own-recipient.ts'
-import { isAboutProbe } from './refusal.ts'
+import { isAboutProbe, namesProbe } from './refusal.ts'
 import { rttMs } from './round-trip-end.ts'
 import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
 import type { RunningTests } from './running-tests.ts'
@@ -76,6 +76,8 @@ export function readArrival(
       const about = { tid: inbound.tid, ...(recipient && { recipient }) }
       if (inbound.kind === 'delayed') return { ...about, event: { kind: 'delayed', detail } }
       const blocked = isAboutProbe(detail.dsn_status, detail.dsn_words ?? '')
+      if (blocked && !namesProbe(detail.dsn_status, detail.dsn_words ?? ''))
+        detail.reason_code ??= 'names_no_sender'
       return { ...about, event: { kind: 'bounce', blocked, detail } }
     }
     case 'auto_reply':

@@ -1,4 +1,5 @@
 /** Runs the control look-ups and peer checks that tests need. */
+import type { PeerCheck } from '../../common/wire/peers.ts'
 import type { ControlLookups } from '../control-lookups.ts'
 import type { PeerChecker } from '../peers/peer-checks.ts'
 import { failedPeerStep } from './network-failure.ts'
@@ -10,6 +11,8 @@ export type OwnChecks = {
   rulesFor(order: TestOrder): Pick<RoundTripRules, 'checksNetwork' | 'hasReferences' | 'peerSteps'>
   /** Ignores the effects that are not its own. `answer` may be called at once. */
   perform(test: RunningTest, effect: TestEffect, answer: (event: TestEvent) => void): void
+  /** Undefined if no peer could be tried. */
+  checkPort25(test: RunningTest): Promise<PeerCheck | undefined>
   attemptFailed(order: TestOrder, failure: Failure): void
   testEnded(test: RunningTest): void
 }
@@ -31,6 +34,10 @@ export const createOwnChecks = ({ lookups, peers, hasReferences }: Options): Own
         if (effect.isAwaited) answer({ kind: 'network_checked', worked })
       })
   },
+  checkPort25: (test) =>
+    new Promise((answer) =>
+      peers.workedFor(test, { step: 'port_25', sinceMs: test.state.startedAt.monotonicMs }, answer),
+    ),
   attemptFailed(order, failure) {
     if (order.kind === 'test' && failedPeerStep(failure, peers.stepsOf(order.plan)))
       peers.connectionFailed(order)

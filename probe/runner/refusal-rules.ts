@@ -16,6 +16,8 @@ export type Rule = {
   kind: string
   isAboutUs: boolean
   topic?: Topic
+  /** It names nothing of the sender's, so a filter that is out of order may say the same to everybody. */
+  isVague?: true
   status?: RegExp
   pattern?: readonly RegExp[]
 }
@@ -176,11 +178,13 @@ export const rules: readonly Rule[] = [
   {
     kind: 'a mail or a sender that is blocked; a mailbox or its owner may be, too',
     isAboutUs: true,
+    isVague: true,
     pattern: [/(?<!\b(account|mailbox|recipient|user|domain)\b.{0,40})\bblocked\b|\bblock\b/i],
   },
   {
     kind: 'an abuser, or a policy against where the mail comes from',
     isAboutUs: true,
+    isVague: true,
     pattern: [
       /\babuse\b|\breject(ed|ion)? (due to policy|by (the )?recipients?)\b/i,
       /\buse (a|the|your) (smtp|mail) ?(server|gateway|relay)\b/i,
@@ -195,6 +199,7 @@ export const rules: readonly Rule[] = [
   {
     kind: 'what the mail holds, and its form',
     isAboutUs: true,
+    isVague: true,
     pattern: [
       /spam|\b(virus|unsolicited|ube|phishing|malware|junk|bulk)\b/i,
       /\bcontent\b(?!-)|\bmime\b|\bcompliant\b|\bfrom: |\bmessage (filtered|not allowed)\b/i,
@@ -216,6 +221,7 @@ export const rules: readonly Rule[] = [
   {
     kind: 'put off, and no reason said',
     isAboutUs: true,
+    isVague: true,
     pattern: [/^(4\d\d )?(4\.[27]\.\d+ )?(please )?try again later\b/i],
   },
   {
@@ -243,6 +249,7 @@ export const rules: readonly Rule[] = [
   {
     kind: 'this mail is unwanted, and nothing is said against its recipient',
     isAboutUs: true,
+    isVague: true,
     pattern: [
       wordsInOrder(12, 'e?mail|message', 'rejected'),
       wordsInOrder(20, 'reject\\w*', 'e?mail|message'),
@@ -251,6 +258,7 @@ export const rules: readonly Rule[] = [
   {
     kind: 'a policy, or a demand on the session (RFC 3463: X.7, X.5)',
     isAboutUs: true,
+    isVague: true,
     status: /^[45]\.(7\.\d+|5\.[124])$/,
     pattern: [
       /\bpolic(y|ies)\b|\badministrative prohibition\b|\bstarttls\b|\btls (is )?required\b/i,

@@ -41,6 +41,10 @@ function withoutNames(text: string): string {
 export const isAboutProbe = (status: string | undefined, response: string): boolean =>
   !isBlockedForward(response, status) && ruleFor(status, response)?.isAboutUs === true
 
+/** Whether a response that `isAboutProbe` names the probe's address, domain or behavior. */
+export const namesProbe = (status: string | undefined, response: string): boolean =>
+  isAboutProbe(status, response) && ruleFor(status, response)?.isVague !== true
+
 /** What the rejection is about, or undefined if its wording does not show that. */
 export const rejectionTopicOf = (status: string | undefined, response: string): Topic | undefined =>
   ruleFor(status, response)?.topic

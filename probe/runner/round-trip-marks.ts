@@ -16,6 +16,16 @@ export function selfCheckMarkOf(state: RoundTrip): number {
   return deadlineOf(state) - Math.min(60_000, Math.floor(leftMs / 2))
 }
 
+/** How long the MX has to answer. The second answer must be in before the short timeout. */
+export const mxBudgetsMs = { first: 45_000, again: 20_000 }
+
+/** When an MX that has failed is asked again. More than two minutes later, a restart is over. */
+export function askMxAgainMarkOf({ course, startedAt, mxAnswer, told }: RoundTrip): number {
+  if (course.followUp === undefined || course.repeats || told.mxAgain || typeof mxAnswer !== 'object')
+    return Number.POSITIVE_INFINITY
+  return startedAt.monotonicMs + course.followUp.timeoutS * 1000 - mxBudgetsMs.again - 5000
+}
+
 /**
  * Whether the server deferred the message until less than the latency threshold remained. A timeout then
  * proves nothing, and the earlier deferral is more informative. Never true for a self-check, which is short

@@ -30,6 +30,8 @@ export type RoundTripRules = {
   searchAfterMs?: number
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
+  /** It repeats a relayed message that went unanswered, and so is a follow-up itself (follow-ups.ts). */
+  repeats?: true
   /** A failure may need a control look-up (network-failure.ts). */
   checksNetwork?: true
   /** Reference servers can stand in for a look-up that fails. */
@@ -94,6 +96,8 @@ export type RoundTrip = {
   /** When the latest attempt started, and the latest one that failed. Both are monotonic. */
   readonly attemptMs?: number
   readonly lastFailed?: { readonly outcome: Failure['outcome']; readonly startedMs: number }
+  /** When the first attempt ended that was deferred without a reason (monotonic). */
+  readonly deferredMs?: number
   readonly back: ReceivedReply | null
   /** A copy returned without a responder timestamp. It is the outcome only if no reply follows in time. */
   readonly echo: ReceivedReply | null
@@ -101,7 +105,7 @@ export type RoundTrip = {
   readonly notice: ResultDetail | null
   /** A bounce for another recipient. It explains the failure if the message does not arrive. */
   readonly otherBounce?: Bounce
-  readonly told: { readonly slow: boolean; readonly control: boolean; readonly search?: true }
+  readonly told: Readonly<{ slow: boolean; control: boolean; search?: true; mxAgain?: true }>
   /** The search before a timeout. `startedMs` is monotonic. */
   readonly search?:
     | { readonly startedMs: number; readonly result?: 'finished' | 'unfinished' | 'found' }
@@ -115,8 +119,8 @@ export type RoundTrip = {
   readonly found?: { readonly back: ReceivedReply; readonly outgoing: ResultDetail }
   /** Relayed tests only: the outcome of the self-checks sent since the test started. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
-  /** Relayed tests only: what the MX said when the message was overdue. */
-  readonly mxAnswer?: MxAnswer | 'accepts'
+  /** Relayed tests only: the MX's answer to the latest question (ask-mx.ts). */
+  readonly mxAnswer?: MxAnswer | 'accepts' | undefined
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
   /** A failure that is waiting for the check of the first step in `awaits`. The others follow. */
@@ -170,7 +174,7 @@ export type TestEffect =
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
   /** Ask the MX whether it takes the recipient, and answer with `mx_answered` if that is clear. */
-  | { kind: 'ask_mx' }
+  | { kind: 'ask_mx'; budgetMs: number }
   /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
   | { kind: 'self_check'; sinceMs: number }
   /** Make a control look-up. If it `isAwaited`, answer with `network_checked`. */

@@ -1,13 +1,18 @@
 /**
- * The pure state machine of one round trip: begin ─► sending ⇄ waiting ─► out ─► (held ─►) over. Timers,
- * ended sessions and incoming messages are its events, and it returns the actions to take as effects. The
- * state is plain data, which the journal stores.
+ * Decides the next step of one round trip, as a pure state machine: begin ─► sending ⇄ waiting ─► out ─►
+ * (held ─►) over. Timers, ended sessions and incoming messages are its events, and it returns the actions to
+ * take as effects. The state is plain data, which the journal stores.
  *
  * The round-trip time runs from the start of the first attempt to the arrival of the reply, on the monotonic
  * clock. A server that defers the message therefore counts as slow, and the stages show where the time went.
  */
 
-import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
+import {
+  followUpMarkOf,
+  isUnexplainedDeferral,
+  lastingMarkOf,
+  shortDeadlineOf,
+} from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
 import { afterSearch, earlySearchMarkOf, searchEndOf } from './last-search.ts'
 import { needsLookup } from './network-failure.ts'
@@ -16,8 +21,10 @@ import { retryOffsetsMs } from './retry.ts'
 import { arrivedInTime, endAtDeadline, failureToReport, withLateEvent } from './round-trip-deadline.ts'
 import { endReturned, endRoundTrip, holdOf, whileHeld } from './round-trip-end.ts'
 import {
+  askMxAgainMarkOf,
   budgetMs,
   deadlineOf,
+  mxBudgetsMs,
   selfCheckMarkOf,
   slowMarkOf,
   wasAcceptedTooLate,
@@ -55,6 +62,7 @@ export function beginRoundTrip(course: RoundTripRules, now: Instant): Transition
     notice: null,
     told: { slow: false, control: false },
     ending: null,
+    ...(course.repeats && { followUp: { startedMs: now.monotonicMs } }),
   }
   const { effects, ...first } = dueEffects(state, [], now)
   // Start a self-check with the test, so that an outage of our own inbox loses both. By the slow mark that
@@ -150,6 +158,7 @@ export function nextWakeAt(state: RoundTrip): number | null {
     state.told.control ? deadline : selfCheckMarkOf(state),
     earlySearchMarkOf(state),
     followUpMarkOf(state),
+    askMxAgainMarkOf(state),
     shortDeadlineOf(state),
   ]
   return searchEndOf(state) ?? Math.min(...marks)
@@ -169,11 +178,10 @@ function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Insta
   // A verified reply outweighs a failed SMTP session.
   if (noted.back !== null) return endReturned(noted, noted.back, now)
   const startedMs = state.attemptMs ?? state.startedAt.monotonicMs
-  const next: RoundTrip = { ...noted, lastFailed: { outcome: failure.outcome, startedMs } }
+  const deferral = isUnexplainedDeferral(failure) && { deferredMs: state.deferredMs ?? now.monotonicMs }
+  const next: RoundTrip = { ...noted, ...deferral, lastFailed: { outcome: failure.outcome, startedMs } }
   if (failure.permanent || isLast) return endFailed(next, failure, now)
-  const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
-  const offsetMs = retryOffsetsMs(state.course.timeoutMs).find((offset) => offset > elapsedMs)
-  const retryAtMs = offsetMs === undefined ? null : state.startedAt.monotonicMs + offsetMs
+  const retryAtMs = retryAfter(next, startedMs, now)
   const step = proceed(
     { ...next, phase: 'waiting', retryAtMs },
     retryAtMs === null ? 'no_retry_left' : 'retry_planned',
@@ -182,6 +190,17 @@ function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Insta
   if (!state.course.checksNetwork || !needsLookup(failure)) return step
   // By the end of the test, a fault of our own may be over.
   return { ...step, effects: [...step.effects, { kind: 'check_network', isAwaited: false }] }
+}
+
+/** Null if no further attempt fits before the deadline. `attemptMs`: the start of the one that has failed. */
+function retryAfter(state: RoundTrip, attemptMs: number, now: Instant): number | null {
+  const usual = retryOffsetsMs(state.course.timeoutMs).map((offset) => state.startedAt.monotonicMs + offset)
+  const lastingMs = lastingMarkOf(state)
+  const nextMs = Math.min(
+    ...usual.filter((atMs) => atMs > now.monotonicMs),
+    ...(attemptMs < lastingMs ? [lastingMs] : []),
+  )
+  return nextMs < deadlineOf(state) ? nextMs : null
 }
 
 /** These outcomes are transient or caused by the probe, so the delay after a rejection does not apply. */
@@ -278,7 +297,12 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
     next = { ...next, told: { ...next.told, slow: true } }
     if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'self_check', sinceMs: nowMs })
-    if (next.course.relayed && next.phase === 'out' && !next.found) effects.push({ kind: 'ask_mx' })
+    if (next.course.relayed && next.phase === 'out' && !next.found)
+      effects.push({ kind: 'ask_mx', budgetMs: mxBudgetsMs.first })
+  }
+  if (nowMs >= askMxAgainMarkOf(next)) {
+    next = { ...next, mxAnswer: undefined, told: { ...next.told, mxAgain: true } }
+    effects.push({ kind: 'ask_mx', budgetMs: mxBudgetsMs.again })
   }
   if (nowMs >= followUpMarkOf(next)) {
     next = { ...next, followUp: { startedMs: nowMs } }

@@ -293,7 +293,7 @@ export class RunningTests {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
       if (effect.kind === 'search') void this.#search(test, effect.isAwaited)
-      if (effect.kind === 'ask_mx') this.#askMx(test)
+      if (effect.kind === 'ask_mx') this.#askMx(test, effect.budgetMs)
       if (effect.kind === 'follow_up') this.followUps.due(test, this.#now().monotonicMs)
       if (effect.kind === 'check_mailbox') void this.#checkMailbox(test, effect.sinceMs)
       if (effect.kind === 'self_check')
@@ -305,7 +305,8 @@ export class RunningTests {
   #rulesOf(order: TestOrder): RoundTripRules {
     const { ownChecks, mailboxSearch } = this.#options
     const rules = roundTripRulesOf(order)
-    return { ...rules, ...ownChecks?.rulesFor(order), ...mailboxSearch?.rulesFor(order, rules) }
+    const repeat = this.followUps.rulesFor(order, rules, this.#now().monotonicMs)
+    return { ...rules, ...repeat, ...ownChecks?.rulesFor(order), ...mailboxSearch?.rulesFor(order, rules) }
   }
 
   async #search(test: RunningTest, isAwaited: boolean): Promise<void> {
@@ -319,11 +320,16 @@ export class RunningTests {
   }
 
   /** The test does not wait for the answer. */
-  #askMx({ order }: RunningTest): void {
+  #askMx(test: RunningTest, deadlineMs: number): void {
+    const { order } = test
+    const { askMx, ownChecks } = this.#options
     if (!isMailOrder(order)) return
-    void this.#options.askMx?.(targetOf(order).address, this.#stop.signal).then((answer) => {
-      if (answer !== undefined) this.dispatch(order.id, { kind: 'mx_answered', answer })
-    })
+    const checkPeers = async () => await ownChecks?.checkPort25(test)
+    void askMx?.(targetOf(order).address, { deadlineMs, signal: this.#stop.signal, checkPeers }).then(
+      (answer) => {
+        if (answer !== undefined) this.dispatch(order.id, { kind: 'mx_answered', answer })
+      },
+    )
   }
 
   #send({ order, state }: RunningTest, attempt: number, budgetMs: number): void {

@@ -1,5 +1,6 @@
 /** Decides which of the follow-ups that are due (follow-up.ts) are sent, and which of them go on trying. */
-import type { Failure, TestEvent } from '../runner/round-trip-state.ts'
+import { relayWaitS } from '../../common/follow-up.ts'
+import type { Failure, RoundTripRules, TestEvent } from '../runner/round-trip-state.ts'
 import { isMailOrder, type MonitorOrder, type RunningTest, type TestOrder } from '../runner/test-order.ts'
 import { SharedFollowUps } from './shared-follow-ups.ts'
 import { SpentFollowUps } from './spent-follow-ups.ts'
@@ -18,15 +19,31 @@ export type FollowUpsOptions = {
  */
 const inARowMax = 3
 
+/** The coordinator times its request by another clock. */
+const requestMarginS = 15
+
 export class FollowUps {
   readonly #options: FollowUpsOptions
   /** For each monitor, the follow-ups since its last passing test. */
   readonly #inARow = new Map<string, number>()
+  /** For each monitor, when the first relayed message was sent that has timed out, with no pass since. */
+  readonly #unansweredMs = new Map<string, number>()
   readonly #shared = new SharedFollowUps()
   readonly #spent = new SpentFollowUps()
 
   constructor(options: FollowUpsOptions) {
     this.#options = options
+  }
+
+  /**
+   * Behind a relay, the coordinator asks for a new message once greylisting would be over. That message
+   * follows up the first, and so gets only a follow-up's time. `nowMs` is monotonic.
+   */
+  rulesFor(order: TestOrder, { relayed, followUp }: RoundTripRules, nowMs: number): Partial<RoundTripRules> {
+    if (order.kind !== 'test' || order.cause !== 'job' || order.requested || !relayed || !followUp) return {}
+    const waitedS = (nowMs - (this.#unansweredMs.get(order.plan.monitor_id) ?? nowMs)) / 1000
+    if (waitedS < relayWaitS(followUp) - requestMarginS) return {}
+    return { repeats: true, followUp: { ...followUp, timeoutS: followUp.waitS } }
   }
 
   /** The test is overdue. `nowMs` is monotonic. */
@@ -59,15 +76,21 @@ export class FollowUps {
   ended({ order, state }: RunningTest): void {
     if (order.kind !== 'test') return
     this.#spent.ended(order.id)
-    if (state.back !== null) this.passed(order.plan.monitor_id)
+    const { monitor_id } = order.plan
+    const startedMs = state.startedAt.monotonicMs
+    const unansweredMs = this.#unansweredMs.get(monitor_id) ?? startedMs
+    if (state.back !== null) this.passed(monitor_id, startedMs)
+    else if (state.course.relayed && state.ending?.outcome === 'timeout')
+      this.#unansweredMs.set(monitor_id, unansweredMs)
     if (order.cause === 'follow_up')
       this.#options.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
-    const answeredMs = state.back !== null && isMailOrder(order) ? state.startedAt.monotonicMs : null
+    const answeredMs = state.back !== null && isMailOrder(order) ? startedMs : null
     this.#shared.ended(state.sent?.detail.address ?? '', order.id, answeredMs)
   }
 
-  passed(monitorId: string): void {
+  passed(monitorId: string, startedMs = Number.POSITIVE_INFINITY): void {
     this.#inARow.delete(monitorId)
+    if (startedMs >= (this.#unansweredMs.get(monitorId) ?? 0)) this.#unansweredMs.delete(monitorId)
   }
 
   #allow(monitorId: string): boolean {

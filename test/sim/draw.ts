@@ -3,6 +3,7 @@
 import { dayMs, hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { overdueSOf, repliesRead } from '../../coordinator/core/monitors/reply-history.ts'
+import { drawDeferral } from './deferrals.ts'
 import type { ClockSetting } from './machine-clock.ts'
 import { usualWaitMs } from './mail.ts'
 import type { Random } from './random.ts'
@@ -55,6 +56,7 @@ export function drawSetting(
   const slowness = drawSlowness(random.stream('slowness'), Math.min(timeout_s, period_s / vantages))
   const timing = { ...classic, ...(quick && quickTiming(vantages, slowness, random.stream('history'))) }
   const rules = { ...timing, vantages, quorum, mode: vantages === 1 ? ('seed' as const) : mode }
+  const words = random.stream('words')
   return {
     startMs,
     rules,
@@ -68,6 +70,7 @@ export function drawSetting(
     },
     references: noReferences ? 0 : random.pick([1, 2, 3]),
     greylistMs: random.chance(0.3) ? random.between(30 * secondMs, rules.timeout_s * 500) : null,
+    ...(words.chance(0.7) && { deferral: drawDeferral(words) }),
     ...(slowness && { slowness }),
     busy: random.chance(0.3),
     pace: {

@@ -1,6 +1,14 @@
 /** The oracle for lost locations: MAYBE DOWN is a duty, and a healthy monitor has no incident. */
 import type { Notification } from './notifications.ts'
-import { type Account, boundMs, type History, independentCount, type Span, totalOutages } from './oracle.ts'
+import {
+  type Account,
+  boundMs,
+  type History,
+  independentCount,
+  promisedIn,
+  type Span,
+  totalOutages,
+} from './oracle.ts'
 import type { WorldSetting } from './setting.ts'
 import type { Watch } from './watch.ts'
 
@@ -48,8 +56,6 @@ const locationsOf = ({ probes }: WorldSetting, ids: readonly string[]): number =
 type Duty = { outage: Span; byMs: number; isFromStart: boolean }
 
 function dutyOf({ setting, troubles, remaining }: FewHistory, outage: Span): Duty | null {
-  const isGreylisted =
-    setting.greylistMs !== null && troubles.some(({ kind }) => kind === 'greylist_forgotten')
   for (const [index, { fromMs, coordinating, healthy }] of remaining.entries()) {
     const count = locationsOf(
       setting,
@@ -57,7 +63,7 @@ function dutyOf({ setting, troubles, remaining }: FewHistory, outage: Span): Dut
     )
     if (!coordinating || count === 0 || count >= setting.rules.quorum) continue
     const startMs = Math.max(index === 0 ? fromMs : fromMs + offlineMs, outage.fromMs)
-    const byMs = startMs + twoFailuresMs(setting, healthy, isGreylisted)
+    const byMs = startMs + twoFailuresMs(promisedIn(setting, troubles), healthy)
     if (byMs <= Math.min(remaining[index + 1]?.fromMs ?? byMs, outage.toMs))
       return { outage, byMs, isFromStart: index === 0 }
   }
@@ -65,9 +71,9 @@ function dutyOf({ setting, troubles, remaining }: FewHistory, outage: Span): Dut
 }
 
 /** As in Retry first. Further locations begin their two tests when the first has failed or is overdue. */
-function twoFailuresMs(setting: WorldSetting, healthy: Watch['healthy'], isGreylisted: boolean): number {
+function twoFailuresMs(setting: WorldSetting, healthy: Watch['healthy']): number {
   const { timeout_s, overdue_s = null } = setting.rules
-  const followsUp = !isGreylisted && overdue_s !== null && 2 * overdue_s + 120 <= timeout_s
+  const followsUp = overdue_s !== null && 2 * overdue_s + 120 <= timeout_s
   const rules = {
     ...setting.rules,
     quorum: 1,

@@ -1,8 +1,10 @@
 /** Simulated mail delivery: the outcome of one attempt to send a message, given the active faults. */
+
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { timestampedReply } from '../../probe/runner/match-mail.ts'
 import type { Failure, Instant, TestEvent } from '../../probe/runner/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
+import { deferredWith } from './deferrals.ts'
 import type { Random } from './random.ts'
 import { SimResponder, type TestMail } from './responder.ts'
 import { isActive, type MailFault, meets, type Trouble, type WorldSetting } from './setting.ts'
@@ -127,6 +129,7 @@ export class MailWorld {
     }
     if (!reaches) return { ...hung, fault: false }
     const fault = this.#faultAt(nowMs, mail.region)
+    const { deferral } = this.#setting
     const broken = fault === null ? undefined : dialogueFaults[fault]
     const tookMs = Math.min(budgetMs, this.#lasting(this.#setting.pace.dialogue))
     const blocked = this.#blocking(nowMs, mail.region)
@@ -137,7 +140,7 @@ export class MailWorld {
       if (fault === 'dropped') return hung
       return {
         endsMs: broken.hangs ? hung.endsMs : nowMs + tookMs,
-        failure: broken.failure,
+        failure: fault === 'deferred' && deferral ? deferredWith(deferral) : broken.failure,
         back: [],
         fault: true,
       }
@@ -150,11 +153,11 @@ export class MailWorld {
       this.#lose(mail, 'chance', nowMs)
       return hung
     }
-    const deferral = this.#greylisted(mail.probeId, nowMs)
+    const greylisting = this.#greylisted(mail.probeId, nowMs)
     const endsMs = nowMs + tookMs
-    if (deferral !== null) {
+    if (greylisting !== null) {
       this.#lose(mail, 'greylist', nowMs)
-      return { endsMs, failure: deferral, back: [], fault: true }
+      return { endsMs, failure: greylisting, back: [], fault: true }
     }
     const back = this.#journey(mail, endsMs)
     const [first] = back
@@ -315,12 +318,13 @@ export class MailWorld {
   }
 
   #greylisted(probeId: string, nowMs: number): Failure | null {
-    const { greylistMs } = this.#setting
+    const { greylistMs, deferral = { stage: 'rcpt', server_words: '451 4.7.1 Try again later' } } =
+      this.#setting
     if (greylistMs === null) return null
     const seen = this.#greylist.get(probeId) ?? { firstMs: nowMs, passed: false }
     if (!seen.passed) seen.passed = nowMs - seen.firstMs >= greylistMs
     this.#greylist.set(probeId, seen)
-    return seen.passed ? null : failing('deferred', false, '451 4.7.1 Try again later')
+    return seen.passed ? null : deferredWith(deferral)
   }
 
   #leg = (): number => this.#lasting(this.#setting.pace.leg)

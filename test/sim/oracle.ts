@@ -45,7 +45,25 @@ const budgetMs = 30_000
 /** How long after a given moment a message in transit, or reported late, may still fail or pass. */
 const marginMs = 120_000
 
-type OracleSetting = Pick<WorldSetting, 'rules' | 'probes' | 'greylistMs' | 'lostProbe'>
+type OracleSetting = Pick<WorldSetting, 'rules' | 'probes' | 'greylistMs' | 'lostProbe' | 'deferral'> & {
+  /** The outage's mail is deferred without a reason, and so may be greylisted. */
+  isDeferred?: boolean
+  /** The probes to which a relay hides why the outage's mail fails. */
+  hidden?: readonly string[]
+}
+
+/** The setting in which the maximum time to alert applies during these faults. */
+export function promisedIn<Setting extends OracleSetting>(
+  setting: Setting,
+  troubles: readonly Trouble[],
+): Setting {
+  const isDeferred = troubles.some((trouble) => trouble.kind === 'mail' && trouble.fault === 'deferred')
+  const promised = { ...setting, isDeferred: isDeferred && setting.deferral !== undefined }
+  // A probe waits out greylisting first, so the short timeout does not apply.
+  const isGreylisted =
+    setting.greylistMs !== null && troubles.some(({ kind }) => kind === 'greylist_forgotten')
+  return isGreylisted ? { ...promised, rules: { ...setting.rules, overdue_s: null } } : promised
+}
 
 export type Span = { fromMs: number; toMs: number }
 
@@ -61,10 +79,7 @@ export type History<Setting = WorldSetting> = {
 export function evaluateHistory(history: History<OracleSetting>): Account {
   const { setting, troubles, pages, watches } = history
   const total = totalOutages(troubles)
-  // A probe waits out greylisting first, so the short timeout does not apply.
-  const isGreylisted =
-    setting.greylistMs !== null && troubles.some(({ kind }) => kind === 'greylist_forgotten')
-  const promised = isGreylisted ? { ...setting, rules: { ...setting.rules, overdue_s: null } } : setting
+  const promised = promisedIn(setting, troubles)
   const outages = total.map((outage) => accountOf(promised, outage, pages, watches))
   const violations: Account['violations'] = []
   for (const { fromMs, toMs, must, detectionMs } of outages) {
@@ -109,7 +124,16 @@ export function boundMs(setting: OracleSetting, healthy: Watch['healthy']): numb
   const shortMs = 2 * overdueMs + 120_000
   const confirmedMs =
     shortMs <= timeoutMs ? shortMs + Math.min(overdueMs, slowMs, bySlotsMs) : timeoutMs + confirmMs
-  return gapMs + Math.max(confirmedMs, rules.hard_confirm_s * 1000) + budgetMs
+  return gapMs + Math.max(confirmedMs, rules.hard_confirm_s * 1000, lateMailMs(setting, healthy)) + budgetMs
+}
+
+/** How long it takes to rule out greylisting, as docs/internals/time-to-alert.md states it. */
+function lateMailMs({ rules, isDeferred, hidden = [] }: OracleSetting, healthy: Watch['healthy']): number {
+  const { overdue_s, timeout_s } = rules
+  const followsUp = overdue_s && 2 * overdue_s + 120 <= timeout_s
+  if (!followsUp) return isDeferred && timeout_s < 570 ? (360 + timeout_s) * 1000 : 0
+  const isHidden = healthy.every(({ probeId }) => hidden.includes(probeId))
+  return Math.max(isHidden ? 330 + 2 * overdue_s : 0, isDeferred ? 420 + overdue_s : 0) * 1000
 }
 
 /**

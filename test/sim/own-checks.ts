@@ -43,6 +43,7 @@ export class SimOwnChecks implements OwnChecks {
 
   rulesFor: OwnChecks['rulesFor'] = (order) => this.#current.checks.rulesFor(order)
   perform: OwnChecks['perform'] = (...given) => this.#current.checks.perform(...given)
+  checkPort25: OwnChecks['checkPort25'] = (test) => this.#current.checks.checkPort25(test)
   attemptFailed: OwnChecks['attemptFailed'] = (...given) => this.#current.checks.attemptFailed(...given)
   testEnded: OwnChecks['testEnded'] = (test) => this.#current.checks.testEnded(test)
   latest = () => this.#current.peers.latest()

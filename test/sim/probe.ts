@@ -7,6 +7,7 @@ import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
 import type { RelayConfig } from '../../probe/relay/setting.ts'
+import type { AskMx } from '../../probe/runner/ask-mx.ts'
 import type { Instant, SendingOutcome } from '../../probe/runner/round-trip-state.ts'
 import { createRouting, type Routing } from '../../probe/runner/routing.ts'
 import { RunningTests } from '../../probe/runner/running-tests.ts'
@@ -40,7 +41,7 @@ export type ProbeSurroundings = {
     toReference(nowMs: number, budgetMs: number, reaches: boolean, probeId: string): Carried
   }
   references: readonly Reference[]
-  network: PeerNetwork
+  network: PeerNetwork & { askMx?: (probeId: string, address: string) => Awaited<ReturnType<AskMx>> }
   /** Whether the probe can currently send, and receive, mail. */
   uplinkWorks: (probeId: string) => boolean
   inboxWorks?: (probeId: string) => boolean
@@ -215,6 +216,10 @@ export class SimProbe {
       onControlWanted: (sinceMs, timeoutMs, test) => {
         if (this.#routing.grantsControl(test, { references }, this.uptimeMs))
           controls.request(sinceMs, timeoutMs)
+      },
+      askMx: (address) => {
+        const answer = this.#around.network.askMx?.(this.id, address)
+        return atEvent((done) => events.after(1000, () => life.isOver || done(answer)))
       },
       followUp: (first) => {
         const id = this.#newId()

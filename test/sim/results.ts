@@ -8,6 +8,7 @@ import { isPossibleFailure } from '../../common/outcomes.ts'
 import type { LateReturn, Outcome, TestResult } from '../../common/wire/results.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import { deferralOf } from '../../coordinator/core/evaluation/greylisting.ts'
 import { passSufficesBeforeMs, testsNeededSinceMs } from '../../coordinator/core/evaluation/needed-tests.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import {
@@ -334,6 +335,7 @@ export class Results {
       stage,
       steps: [],
       reported_ms: this.#around.events.nowMs,
+      ...deferralOf(own, result.detail.server_words ?? '', this.#around.plan.target),
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
     const acceptedMs = result.sent_at === null ? null : result.sent_at + rightMs

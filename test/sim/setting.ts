@@ -2,9 +2,11 @@
  * A simulated world and its faults as plain data, generated from a seed or fixed in a test. Times are true
  * time in ms.
  */
+
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
+import type { Deferral } from './deferrals.ts'
 import type { CrashPoint } from './life.ts'
 import type { ClockSetting } from './machine-clock.ts'
 
@@ -51,6 +53,8 @@ export type WorldSetting = {
    * greylist.
    */
   greylistMs: number | null
+  /** How it words greylisting, and the fault `deferred`. By default, that fault is a full disk. */
+  deferral?: Deferral
   /** A server that is always slow: each message waits this long there, and for the next poll of an agent. */
   slowness?: { delayMs: number; pollMs: number }
   /**

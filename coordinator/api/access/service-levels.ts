@@ -7,7 +7,7 @@ import {
   ShownServiceLevel,
 } from '../../contract/access/service-levels.ts'
 import { ById, ListQuery } from '../../contract/schemas.ts'
-import { countLocations, newMonitor } from '../../core/monitors/settings/locations.ts'
+import { areRelayed, countLocations, newMonitor } from '../../core/monitors/settings/locations.ts'
 import { presetFigures } from '../../core/monitors/time-to-alert/preset-figures.ts'
 import {
   changeServiceLevel,
@@ -72,13 +72,15 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
         'service level',
       )
       const test = { kind: 'roundtrip', target: { address: '' } } as const
-      const { locations } = countLocations(
-        { ...test, ...newMonitor },
-        await read(context, null, readKnownProbes),
+      const probes = await read(context, null, readKnownProbes)
+      const { locations, counted_probes } = countLocations({ ...test, ...newMonitor }, probes)
+      const relayed = areRelayed(
+        test,
+        probes.filter(({ probe_id }) => counted_probes.includes(probe_id)),
       )
       return {
-        quick: presetFigures(level, 'quick', locations),
-        classic: presetFigures(level, 'classic', locations),
+        quick: presetFigures(level, 'quick', locations, relayed),
+        classic: presetFigures(level, 'classic', locations, relayed),
       }
     },
   )

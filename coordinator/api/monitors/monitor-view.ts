@@ -57,6 +57,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     sharing = [],
     wanted_period_s,
     slowed_by,
+    relayed: ____,
     evidence: ___,
     failed_attempts: _,
     suspected_ms: __,

@@ -290,7 +290,8 @@ export const TimeChange = Type.Object({
     oneOf(...changeReasons),
     '`edit`: a user changed the monitor. `locations`: a probe joined or left. `sending_limit`: its share ' +
       'of a limit changed. `service_level`: that changed. `reply_times`: its replies have become slower or ' +
-      'faster. `defaults`: its settings were first derived, as after an upgrade',
+      'faster. `defaults`: its settings were first derived, as after an upgrade. `relay`: its probes began ' +
+      'or ceased to send through a relay',
     'locations',
   ),
 })

@@ -1,10 +1,13 @@
 /**
  * Tracks locations whose address the target rejects by policy, such as a blocklist or a sender rule. While
  * another location passes, this is not an outage (counting.ts), and their tests do not count. A warning is
- * shown from the first rejection until a test from that location passes.
+ * shown from the first rejection until a test from that location passes. A deferral without a reason is a
+ * rejection only if it lasts while another location passes.
  */
+import { minuteMs } from '../../../common/durations.ts'
+import { deferralLastsMs } from '../../../common/greylisting.ts'
 import type { EvaluationEffect, Evidence, LocationEvidence, MonitorState } from './evidence.ts'
-import { isPass } from './verdict.ts'
+import { isPass, type TestFact } from './verdict.ts'
 
 type Blocked = MonitorState['blocked']
 
@@ -13,8 +16,9 @@ export function findBlocked(
   before: Blocked,
   evidence: Evidence,
 ): { blocked: Blocked; effects: EvaluationEffect[] } {
-  const found = evidence.locations.flatMap(({ planned, probe_id, tests }) => {
-    const block = planned ? blockOf(tests, before[probe_id]) : undefined
+  const found = evidence.locations.flatMap((location) => {
+    const { planned, probe_id } = location
+    const block = planned ? blockOf(location, before[probe_id], evidence) : undefined
     if (block === undefined) return []
     // Stored in the state, because the pass may come from a spare probe, whose tests soon leave the evidence.
     const passed = block.passed_elsewhere || firstPassSince(block.since_ms, evidence) !== null
@@ -35,19 +39,52 @@ export function findBlocked(
   }
 }
 
-/** A location is blocked if a test was rejected since its last pass. `tests` is sorted newest first. */
+/** A location is blocked if a test was rejected since its last pass. */
 function blockOf(
-  tests: LocationEvidence['tests'],
+  { tests }: LocationEvidence,
   before: Blocked[string] | undefined,
+  evidence: Evidence,
 ): Blocked[string] | undefined {
   const passed = tests.findIndex(({ outcome }) => isPass(outcome))
-  const rejections = (passed < 0 ? tests : tests.slice(0, passed)).filter(
-    ({ outcome }) => outcome === 'blocked',
+  const failures = passed < 0 ? tests : tests.slice(0, passed)
+  const deferrals = failures.filter(({ unexplained }) => unexplained)
+  const isSingledOut = outlastsPass(deferrals, evidence)
+  const rejections = failures.filter(
+    (test) => test.outcome === 'blocked' || (isSingledOut && test.unexplained),
   )
   const [newest] = rejections
   const ongoing = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
   if (newest === undefined) return ongoing
   return { since_ms: rejections.at(-1)?.started_ms ?? newest.started_ms, ...ongoing, test_id: newest.id }
+}
+
+/** A test ends up to this long after its last attempt. */
+const lastAttemptMs = 2 * minuteMs
+
+/** These deferrals of one location, newest first, have outlasted greylisting and a pass at another. */
+function outlastsPass(deferrals: readonly TestFact[], { locations }: Evidence): boolean {
+  const sinceMs = deferrals.at(-1)?.started_ms ?? Number.POSITIVE_INFINITY
+  const untilMs = Math.max(...deferrals.map(({ finished_ms }) => finished_ms))
+  if (untilMs - sinceMs < deferralLastsMs) return false
+  // A later pass may only show a repair. But a spare is asked only afterwards.
+  return locations.some(({ planned, tests }) =>
+    tests.some(
+      ({ outcome, started_ms }) =>
+        isPass(outcome) && started_ms >= sinceMs && (!planned || started_ms <= untilMs - lastAttemptMs),
+    ),
+  )
+}
+
+/** Whether the server defers this location while it takes mail from the others, as far as they are known. */
+export function defersOnly(
+  { probe_id }: LocationEvidence,
+  blocked: Blocked,
+  { locations }: Evidence,
+): boolean {
+  if (!blocked[probe_id]?.passed_elsewhere) return false
+  const others = locations.flatMap((other) => (other.probe_id === probe_id ? [] : (other.tests[0] ?? [])))
+  // A dead filter hits them too.
+  return others.some(({ outcome }) => isPass(outcome)) || !others.some(({ unexplained }) => unexplained)
 }
 
 /** The start of the first passing test from any location since `sinceMs`, or null. */

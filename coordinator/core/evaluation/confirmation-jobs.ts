@@ -1,7 +1,9 @@
 /** Decides which locations get an unscheduled test during a confirmation, and when to evaluate again. */
 
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
+import { proofWaitMs } from './doubt.ts'
 import type { Confirmation, EvaluationEffect, Moment, MonitorRules, VotingLocation } from './evidence.ts'
+import { lateMailWaitEndsMs } from './lasting.ts'
 import { isUnscheduledTest, selfCheckWaitMs, type TestFact } from './verdict.ts'
 import { beganToFail, type CastVote, isLocationGone, retestsOnItsOwn, testsSince } from './votes.ts'
 
@@ -80,12 +82,14 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: RoundContex
   }
   // The probe that failed first re-tests on its own, unless it was rejected by policy.
   const isFirst = cast.probe_id === confirmation.first_probe_id && test?.id === confirmation.first_test_id
-  if (isFirst && cast.outcome !== 'blocked') return neverMs
+  // Behind a relay, that re-test is too early to get past greylisting.
+  if (isFirst && cast.outcome !== 'blocked' && !(test.behind_relay && holdEndsMs !== null)) return neverMs
   if (vote === 'pass') return passingAskMs(cast, askedMs, round)
   const missingMs = Math.min(missingVoteAskMs(cast, askedMs, round), notRunAskMs(cast, askedMs, round))
   if (vote !== 'fail' || holdEndsMs === null) return missingMs
-  // When the hold for hard failures ends, the failing locations are asked once more.
-  const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
+  // When the hold ends, the failing locations are asked once more.
+  const waitEndsMs = lateMailWaitEndsMs(cast, confirmation.since_ms, rules)
+  const lastedMs = Math.max(holdEndsMs, waitEndsMs, loginRetryMs(cast, round) ?? 0)
   return (askedMs ?? 0) < lastedMs ? Math.min(missingMs, lastedMs) : neverMs
 }
 
@@ -178,14 +182,18 @@ function notRunAskMs(
     : askedMs + resultWaitMs(rules)
 }
 
-/** When a vote may change without a new result: the probe may go offline, or its self-check may time out. */
-function voteMayChangeMs(cast: CastVote, { incidentOpen, nowMs }: RoundContext, moment: Moment): number {
+/**
+ * When a vote may change without a new result: the probe may go offline, its self-check may time out, or a
+ * service check may corroborate it.
+ */
+function voteMayChangeMs(cast: CastVote, round: RoundContext, moment: Moment): number {
+  const { incidentOpen, holdEndsMs, nowMs } = round
   const { vote, reason, test } = cast
-  const selfCheckMs =
-    reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
+  const endedMs = reason === 'awaiting_proof' && test !== null ? test.finished_ms : neverMs
+  const selfCheckMs = endedMs + (nowMs < endedMs + proofWaitMs ? proofWaitMs : selfCheckWaitMs)
   const isAwaited = vote === 'missing' && !(incidentOpen && isLocationGone(cast, moment))
-  const offlineMs = isAwaited ? nowMs + probeRecheckMs : neverMs
-  return Math.min(selfCheckMs, offlineMs)
+  const isHeld = holdEndsMs !== null && test?.behind_relay !== undefined
+  return Math.min(selfCheckMs, isAwaited || isHeld ? nowMs + probeRecheckMs : neverMs)
 }
 
 /**

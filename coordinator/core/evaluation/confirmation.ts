@@ -2,6 +2,7 @@
 import { requestMissingVotes, resultWaitMs } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum, stillFails } from './corroboration.ts'
+import { withoutDoubts } from './doubt.ts'
 import { confirmEarly } from './early-confirmation.ts'
 import type {
   Confirmation,
@@ -12,19 +13,17 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
-import { greylistingHoldMs } from './greylisting.ts'
 import { openIncidentEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
+import { hasLasted, holdEndsMs, lateMailWaitMs } from './lasting.ts'
 import { decideQuorum, type QuorumDecision } from './quorum.ts'
 import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
-import { assignSubstitutes } from './substitutes.ts'
+import { assignSubstitutes, awaitsSpare } from './substitutes.ts'
 import {
   type CastVote,
   confirmationVotes,
   decideWithoutAbsent,
   decisiveVotes,
-  hardFailureHoldMs,
-  hardFailureLasted,
   rejectionsInsufficient,
   remainingVotes,
   showVote,
@@ -54,11 +53,13 @@ export function evaluateConfirmation(
   const votes = first.votes.map(
     (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
   )
-  const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null && !mayBeProbeFault(votes)
+  const isOverdue =
+    nowMs >= deadlineMs || [first, ...others].some((one) => isDoubted(one, substituted.moment))
+  const unconfirmed = (isOverdue || isFinal) && state.incident === null && !mayBeProbeFault(votes)
   const recovering = requestSecondPass(state.incident, endsWithoutOutage(first.result) ? awaited : [], nowMs)
   const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : recovering.incident
-  // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
-  const isSeen = nowMs >= deadlineMs && isSeenByQuorum(votes, rules.quorum)
+  // Even if an incident is already open, a first failure must not alert.
+  const isSeen = isOverdue && isSeenByQuorum(votes, rules.quorum)
   const witnessed = isFinal || isSeen || (state.incident?.witnessed === true && stillFails(votes))
   const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: round.since_ms } : {}
   const { incident, effects: corroborating } = withCorroboration(open, unconfirmed, votes, {
@@ -66,8 +67,8 @@ export function evaluateConfirmation(
     ...since,
   })
   // Another round may cover failures that began earlier, whose hold ends sooner.
-  const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(failureHoldEndsMs(rules))) : null
-  const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
+  const endsMs = held ? Math.min(...[first, ...others].flatMap(failureHoldEndsMs(rules))) : null
+  const waiting = { deadlineMs, holdEndsMs: endsMs, incidentOpen: incident !== null }
   const asking = requestMissingVotes(round, votes, waiting, substituted.moment)
   const hedging = confirmEarly(asking.confirmation.asked, moment)
   const opening = unconfirmed ? [openIncidentEffect('unconfirmed', round, moment, votes, witnessed)] : []
@@ -89,6 +90,12 @@ export function evaluateConfirmation(
   }
 }
 
+/** The round would be an outage by now, but for the self-checks of its probes. */
+function isDoubted({ round, votes }: RoundResult, moment: Moment): boolean {
+  const trusting = isSeenByQuorum(votes, moment.rules.quorum) ? withoutDoubts(round.since_ms, moment) : null
+  return trusting !== null && evaluateRound(round, trusting).isDown
+}
+
 /** A location passes, and the only failures still await their self-checks. That is over within a minute. */
 function mayBeProbeFault(votes: readonly CastVote[]): boolean {
   const { passing, failing } = tallyVotes(votes)
@@ -104,7 +111,7 @@ export type RoundResult = {
   votes: CastVote[]
   result: QuorumDecision
   deadlineMs: number
-  /** A quorum fails, but its hard failures have not lasted long enough yet. */
+  /** A quorum fails, but not for long enough yet (lasting.ts). */
   held: boolean
   isDown: boolean
 }
@@ -120,12 +127,12 @@ export function evaluateRounds(state: MonitorState, confirmation: Confirmation, 
 export function evaluateRound(round: Confirmation, moment: Moment): RoundResult {
   const { rules, evidence, nowMs } = moment
   const votes = confirmationVotes(round, moment)
-  const greylistingMs = Math.max(0, ...votes.map(({ test }) => (test === null ? 0 : greylistingHoldMs(test))))
+  const waitMs = Math.max(0, ...votes.map(({ test }) => (test === null ? 0 : lateMailWaitMs(test, rules))))
   // No results arrive while no coordinator is running, so the wait restarts after downtime. The deadline also
   // follows a timeout that was raised in the meantime.
   const deadlineMs = Math.max(
     round.deadline_ms,
-    round.since_ms + roundMs(rules) + greylistingMs,
+    round.since_ms + roundMs(rules) + waitMs,
     evidence.observing_since_ms + resultWaitMs(rules),
   )
   const inTime = decideQuorum(tallyVotes(votes), rules.quorum)
@@ -136,9 +143,10 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
   // The hold for hard failures also applies if there are too few locations for a quorum.
   const allFail = allHaveVoted && remaining.every(({ vote }) => vote === 'fail')
   const decisive = decisiveVotes(votes, rules.quorum)
-  const held = (result === 'down' || allFail) && !hardFailureLasted(decisive, round.since_ms, rules)
-  const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)
-  const isDown = result === 'down' && !held && !awaitsRetest && !rejectionsInsufficient(votes, rules.quorum)
+  const lasted = (cast: CastVote) => cast.vote === 'fail' && hasLasted(cast, round.since_ms, moment)
+  const held = (result === 'down' || allFail) && !decisive.some(lasted)
+  const isAwaited = (nowMs < deadlineMs && isRetestAwaited(votes, round)) || awaitsSpare(round, votes, nowMs)
+  const isDown = result === 'down' && !held && !isAwaited && !rejectionsInsufficient(votes, rules.quorum)
   return { round, votes, result, deadlineMs, held, isDown }
 }
 
@@ -146,8 +154,8 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
 export const failureHoldEndsMs =
   (rules: MonitorRules) =>
   ({ held, round, votes }: RoundResult): number[] =>
-    decisiveVotes(votes, rules.quorum).flatMap(({ vote, test }) =>
-      held && vote === 'fail' && test !== null ? round.since_ms + hardFailureHoldMs(test, rules) : [],
+    decisiveVotes(votes, rules.quorum).flatMap((cast) =>
+      held && cast.vote === 'fail' ? holdEndsMs(cast, round.since_ms, rules) : [],
     )
 
 /** Even if the others fail, nobody is alerted until the location that failed first has failed its re-test. */

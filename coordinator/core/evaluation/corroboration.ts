@@ -1,10 +1,10 @@
 /** Decides when an unconfirmed outage has enough evidence to send the customer MAYBE DOWN. */
 import type { Moment } from './evidence.ts'
+import { hasLasted } from './lasting.ts'
 import { type Ballot, tallyBallots } from './quorum.ts'
 import {
   type CastVote,
   failingRun,
-  hasLasted,
   isAbsent,
   isRejection,
   isRetestOf,
@@ -52,7 +52,5 @@ export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number
           first.reason === 'on_trial' ||
           (first.reason === 'failed' && test.verdict !== 'waiting')),
     )
-  return (
-    usable.every(failedTwice) && usable.some(({ test }) => test !== null && hasLasted(test, sinceMs, rules))
-  )
+  return usable.every(failedTwice) && usable.some((cast) => hasLasted(cast, sinceMs, moment))
 }

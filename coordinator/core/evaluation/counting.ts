@@ -11,7 +11,7 @@
  */
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Span } from '../time/spans.ts'
-import { firstPassSince } from './blocked.ts'
+import { defersOnly, firstPassSince } from './blocked.ts'
 import type {
   Evidence,
   LocationEvidence,
@@ -78,7 +78,9 @@ function withAllVerdicts(
       )
       const circumstances = {
         rejects_all,
-        may_repeat: waivesSelfCheck(location) && !wasCutOff(location, test, evidence),
+        defers_only_this: test.unexplained === true && defersOnly(location, state.blocked, evidence),
+        may_repeat:
+          waivesSelfCheck(location) && !wasCutOff(location, test, evidence) && !doubtsPort(location),
         locations_agree: agreed.includes(test.outcome),
         has_responder: evidence.has_responder === true,
         is_last_resort,
@@ -131,6 +133,12 @@ function agreedOutcomes({ locations }: Evidence): Outcome[] {
     !isPass(outcome) && independentCount(alike) >= 2 ? outcome : [],
   )
 }
+
+/** Relayed mail has reached a server that is silent to the probe. That holds until the probe passes again. */
+const doubtsPort = ({ tests }: LocationEvidence): boolean =>
+  tests
+    .find(({ outcome, steps }) => isPass(outcome) || steps.some(({ source }) => source === 'relayed_pass'))
+    ?.steps.some(({ source }) => source === 'relayed_pass') === true
 
 /** A connected probe reports a failure within this time. */
 const reportMsMax = 10_000

@@ -1,5 +1,5 @@
 /** The inputs and outputs of an evaluation, as plain data. Times are UTC ms. */
-import type { Outcome } from '../../../common/wire/results.ts'
+import type { MxAnswer, Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
@@ -42,6 +42,8 @@ export type LocationEvidence<Test = TestFact> = {
   tests: Test[]
   /** Tests that the probe reported as still running after the latency threshold. */
   overdue: { test_id: string; started_ms: number }[]
+  /** The start of its newest test that is still running, and that the server defers. */
+  deferred_ms?: number
   /** When its most recent scheduled test was due. */
   slot_started_ms: number | null
   /** When the probe last reconnected, or null if unknown. */
@@ -73,7 +75,12 @@ export type Evidence<Test = TestFact> = {
   without_references?: boolean
   /** A responder replies to the tests, and only to the return domains that it was given. */
   has_responder?: boolean
+  /** The service checks of its mail system that are down. Loaded only if a relayed test has timed out. */
+  service_failures?: ServiceFailure[]
 }
+
+/** The newest test of a service check, whose outage began at `since_ms`. */
+export type ServiceFailure = MxAnswer & { since_ms: number; started_ms: number }
 
 /**
  * Everything an evaluation reads besides the monitor's state, at one point in time. The search for past
@@ -162,6 +169,7 @@ export type EvaluationReason =
   | 'first_return'
   | 'all_well'
   | 'mail_is_slow'
+  | 'tests_deferred'
   | 'test_failed'
   | 'votes_missing'
   | 'hard_failure_held'

@@ -2,7 +2,9 @@
  * Evaluates a monitor without an open confirmation, from the latest verdicts. It also checks that some
  * location still reports, because missing results do not mean that mail works.
  */
+import { firstPassSince } from './blocked.ts'
 import { newIncident, withStatus } from './confirmation.ts'
+import { resultWaitMs } from './confirmation-jobs.ts'
 import { isSeenByQuorum } from './corroboration.ts'
 import { confirmEarly } from './early-confirmation.ts'
 import type {
@@ -27,7 +29,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   const hedging = confirmEarly(state.hedge?.asked ?? {}, moment)
   const next = { ...state, hedge: hedging.wake_ms === null ? null : { asked: hedging.asked } }
   // A new location gets a grace period before missing results are reported, and so do all locations after a
-  // person has resolved such an incident. An open incident ends only when results arrive again.
+  // person has resolved such an incident. An open incident ends only with a pass.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
   const independent = currentIndependentLocations(state, graceFromMs, moment)
@@ -35,15 +37,21 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   const untilMs = independent.length === 0 ? [vacantUntilMs] : independent.map((one) => one.freshUntilMs)
   const freshMs = untilMs.filter((atMs) => nowMs <= atMs).toSorted((a, b) => b - a)
   if (freshMs.length === 0) return evaluateMissingResults(next, independent.length, hedging.effects, moment)
-  const waiting = state.incident && awaitSecondPass(next, state.incident, hedging.effects, moment)
+  const waiting = state.incident && awaitPasses(next, state.incident, hedging.effects, moment)
   if (waiting) return waiting
   // Look again when the quorum would be lost or, without one, the next location.
   const staleMs = Math.min(...freshMs.slice(0, rules.quorum))
 
   const delayed = evaluateDelayedResults(next, moment)
+  const deferredUntilMs = deferredUntil(state, moment)
+  const wakesMs = [hedging.wake_ms, delayed.wake_ms, deferredUntilMs].filter((atMs) => atMs !== null)
   // The reason explains why the status was set, so it is kept while the status is unchanged.
   const reasonOf = (decision: MonitorState['decision'], reason: MonitorState['reason']) =>
-    delayed.effects.length > 0 ? 'over_before_heard' : decision === state.decision ? state.reason : reason
+    delayed.effects.length > 0
+      ? 'over_before_heard'
+      : decision === state.decision && decision !== 'suspected'
+        ? state.reason
+        : reason
   const decided = (decision: MonitorState['decision'], reason: MonitorState['reason']): Evaluation => ({
     state: withStatus({ ...delayed.state, incident: null }, decision, reasonOf(decision, reason), nowMs),
     effects: [
@@ -51,7 +59,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
       ...(state.incident === null ? [] : [{ kind: 'resolve_incident' as const, votes: [] }]),
       ...delayed.effects,
     ],
-    wake_ms: Math.min(staleMs + 1000, ...[hedging.wake_ms, delayed.wake_ms].filter((atMs) => atMs !== null)),
+    wake_ms: Math.min(staleMs + 1000, ...wakesMs),
     votes: [],
   })
   const count = (...verdicts: Verdict[]) =>
@@ -60,12 +68,27 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     ).length
   // After a manual resolve, all locations may still be failing. The next failing test starts a confirmation.
   if (count('fail') > 0 && count('pass', 'slow') > 0) return decided('partial', 'some_vantages_pass')
+  if (deferredUntilMs !== null) return decided('suspected', 'tests_deferred')
   if (count('slow') >= Math.min(rules.quorum, freshMs.length)) return decided('slow', 'mail_is_slow')
   return decided('up', 'all_well')
 }
 
+/** Until when a deferral holds, with no pass anywhere since it began. Null if there is none. */
+function deferredUntil({ blocked, settled_all_ms }: MonitorState, moment: Moment): number | null {
+  const { rules, evidence, nowMs } = moment
+  const endsMs = assignedLocations(evidence).flatMap(({ probe_id, joined_ms, deferred_ms = 0, tests }) => {
+    const startedMs = Math.max(deferred_ms, tests[0]?.outcome === 'deferred' ? tests[0].started_ms : 0)
+    if (startedMs <= settled_all_ms || joined_ms === null || blocked[probe_id]?.passed_elsewhere) return []
+    const lastsMs = startedMs > (tests[0]?.started_ms ?? 0) ? resultWaitMs(rules) : staleAfterMs(rules)
+    return firstPassSince(startedMs, evidence) === null && nowMs < startedMs + lastsMs
+      ? startedMs + lastsMs
+      : []
+  })
+  return endsMs.length === 0 ? null : Math.max(...endsMs)
+}
+
 /** Null if the incident can end. */
-function awaitSecondPass(
+function awaitPasses(
   state: MonitorState,
   open: OpenIncident,
   asking: EvaluationEffect[],
@@ -73,7 +96,7 @@ function awaitSecondPass(
 ): Evaluation | null {
   const { rules, nowMs } = moment
   const awaited = awaitingSecondPass(votesSince(open.since_ms, moment), open.since_ms, rules)
-  if (awaited.length === 0) return null
+  if (awaited.length === 0 && firstPassSince(open.since_ms, moment.evidence) !== null) return null
   const { incident, effects } = requestSecondPass(open, awaited, nowMs)
   const wake_ms = nowMs + rules.open_period_s * 1000
   return { state: { ...state, incident }, effects: [...asking, ...effects], wake_ms, votes: [] }

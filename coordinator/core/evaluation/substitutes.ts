@@ -1,13 +1,26 @@
 /**
  * Probes from the pool that vote in one confirmation: in place of an offline location whose vote is missing,
- * or as a spare when the only location is rejected.
+ * or as a spare when the only location is rejected, or deferred without a reason.
  */
 import type { Confirmation, EvaluationEffect, Evidence, Moment, VotingLocation } from './evidence.ts'
 import { shareFailureDomain } from './failure-domain.ts'
-import { confirmationVotes, isAbsent, sawFailure } from './votes.ts'
+import type { TestFact } from './verdict.ts'
+import { type CastVote, confirmationVotes, isAbsent, sawFailure } from './votes.ts'
 
 /** The key in `substitutes` for a probe that replaces no other. */
 const spare = 'spare'
+
+/** A spare that passes does so within this time. One that is deferred too takes minutes to say so. */
+const spareWaitMs = 30_000
+
+export const mayBeBlock = ({ outcome, unexplained }: TestFact): boolean =>
+  outcome === 'blocked' || unexplained === true
+
+export function awaitsSpare({ substitutes, asked }: Confirmation, votes: CastVote[], nowMs: number): boolean {
+  const spareId = substitutes[spare]
+  const isMissing = votes.some(({ probe_id, test }) => probe_id === spareId && test === null)
+  return isMissing && nowMs < (asked[spareId ?? ''] ?? 0) + spareWaitMs
+}
 
 /** Chooses substitutes and requests their tests. Until they report, their votes are missing. */
 export function assignSubstitutes(
@@ -38,7 +51,7 @@ export function assignSubstitutes(
   for (const absent of votes.filter(isAbsent)) assign(absent.probe_id, independent())
   const isAlone = present.length === 1 && newcomers.length === 0
   // Any other address, even in the same region, shows whether the rejection is specific to this probe.
-  if (isAlone && present.every((vote) => vote.outcome === 'blocked' && sawFailure(vote)))
+  if (isAlone && present.every((vote) => vote.test !== null && mayBeBlock(vote.test) && sawFailure(vote)))
     assign(spare, independent() ?? evidence.pool[0])
   return {
     confirmation: { ...confirmation, substitutes, asked },

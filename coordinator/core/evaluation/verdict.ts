@@ -1,4 +1,4 @@
-/** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
+/** Gives one test its verdict, by the rules in counting.ts. Probes only report facts. */
 
 import { dayMs } from '../../../common/durations.ts'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
@@ -43,6 +43,10 @@ export type TestFact = {
   followed_up?: true
   /** The server's response fits greylisting (greylisting.ts). */
   maybe_greylisted?: true
+  /** It names neither greylisting nor the probe, so only the server's behavior tells what it is. */
+  unexplained?: true
+  /** A relay took the message, and hides whether it is lost or late. `mx_fails`: the probe asked the MX. */
+  behind_relay?: 'unseen' | 'mx_fails'
   /** The server knew the user, so it does not matter whether it knows this location. */
   deferred_after_login?: true
   /** When a coordinator received the result. */
@@ -55,7 +59,7 @@ export type TestFact = {
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
 export type FailureCircumstances = Omit<Leeway, 'passed_ms'> &
-  Partial<Record<'rejects_all' | 'has_responder' | 'is_last_resort', boolean>>
+  Partial<Record<'rejects_all' | 'defers_only_this' | 'has_responder' | 'is_last_resort', boolean>>
 
 /** `needs_retest`: the failure counts only together with a second one. */
 type TestVerdict = {
@@ -105,6 +109,7 @@ export function verdictOf(
 ): TestVerdict {
   const {
     rejects_all,
+    defers_only_this,
     has_responder,
     is_last_resort,
     locations_agree = false,
@@ -118,7 +123,8 @@ export function verdictOf(
     const isContradicted = test.steps.some(({ source }) => source === 'contradiction')
     return { verdict: 'abstain', reason: isContradicted ? 'fails_widely' : 'probe_broken' }
   }
-  if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
+  const isBlocked = test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context))
+  if (isBlocked || (test.unexplained && defers_only_this))
     return { verdict: 'abstain', reason: 'sender_blocked' }
   const isAboutUser = test.stage === 'auth' || test.deferred_after_login
   if (test.outcome === 'deferred' && !isAboutUser && !isKnownSender(test.started_ms, context))

@@ -1,8 +1,7 @@
 /**
- * Each location has one vote. A failure that counts remains its vote until a test passes or the failure
+ * Gives each location its one vote. A failure that counts remains its vote until a test passes or the failure
  * becomes stale, even if newer tests are inconclusive. Otherwise the newest test is the vote.
  */
-import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
   Confirmation,
   Evidence,
@@ -13,7 +12,6 @@ import type {
   VotingLocation,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { greylistingHoldMs } from './greylisting.ts'
 import { abstains, isOffline, isStillTesting } from './presence.ts'
 import {
   type Ballot,
@@ -25,7 +23,6 @@ import {
 } from './quorum.ts'
 import {
   currentUntilMs,
-  isHardFailure,
   isPass,
   isUnscheduledTest,
   staleAfterMs,
@@ -87,7 +84,7 @@ const votesByVerdict = {
 } as const
 
 /** The tolerance when comparing wall-clock times, because the clock is adjusted in small steps. */
-const roundingMs = 1000
+export const roundingMs = 1000
 
 /**
  * Whether the test is a re-test of `earlier`: a failure triggered it, or it started at least `retest_wait_s`
@@ -205,42 +202,6 @@ export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number):
   if (present.failing > 0 && decideQuorum(atWorst, quorum) === 'down') return 'open'
   return decideQuorum(present, quorum)
 }
-
-/** A service check fails at once with these outcomes, whereas a test message is retried until its timeout. */
-const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 'deferred', 'over_limit'])
-
-/**
- * How long an immediate failure must last before it counts. Otherwise confirmations from the first seconds
- * would outvote a re-test that passes.
- */
-export function hardFailureHoldMs(test: TestFact, rules: MonitorRules): number {
-  const isHard = isHardFailure(test.outcome)
-  if (!isHard && !quickFailures.has(test.outcome)) return 0
-  const retestS = effectiveMode(rules) === 'seed' ? rules.retest_wait_s : 0
-  const holdS = isHard ? rules.hard_confirm_s : Math.max(retestS, followUpTimes(rules)?.sendS ?? 0)
-  // A service check's timeout is over long before a host has rebooted, so the re-test delay still applies.
-  const neededS = ranUntilTimeout(test, rules) ? Math.min(holdS, retestS) : holdS
-  return Math.max(neededS * 1000, greylistingHoldMs(test))
-}
-
-/** The test was still failing `hardFailureHoldMs` after the first failing test started. */
-export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
-  test.followed_up || failedUntilMs(test) >= sinceMs + hardFailureHoldMs(test, rules)
-
-export const hardFailureLasted = (
-  votes: readonly CastVote[],
-  sinceMs: number,
-  rules: MonitorRules,
-): boolean =>
-  votes.some(({ vote, test }) => vote === 'fail' && test !== null && hasLasted(test, sinceMs, rules))
-
-/** A lookup or TLS handshake that hangs is retried until the timeout, which counts as long enough. */
-const ranUntilTimeout = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
-  outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs
-
-/** A test that cannot deliver retries until it ends. A bounce reflects only the time of sending. */
-const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =>
-  outcome === 'bounced' ? started_ms : finished_ms
 
 export const isRejection = ({ outcome, vote }: CastVote): boolean => outcome === 'blocked' && vote === 'fail'
 

@@ -8,6 +8,8 @@ export type FleetMember = {
   /** Null: it runs service checks only. */
   address: string | null
   has_relay: boolean
+  /** Null until it has said how it receives. */
+  inbox?: 'listener' | 'mailbox' | null
   /** Also true until it has said how it sends and receives. */
   uses_account: boolean
   lost: boolean
@@ -23,15 +25,16 @@ const consideredMax = 50
 export function peersOf(probeId: string, fleet: readonly FleetMember[]): Peer[] {
   const index = fleet.findIndex(({ probe_id }) => probe_id === probeId)
   const self = fleet[index]
-  if (self === undefined || fleet.length === 1) return []
+  if (self === undefined) return []
   const others = [...fleet.slice(index + 1), ...fleet.slice(0, index)]
     .values()
     .filter((other) => other.address !== null && isElsewhere(self, other))
     .take(consideredMax)
     .toArray()
     .sort(byPreference)
-  // The provider of its own relay is elsewhere too.
-  const ownProvider = self.has_relay ? asPeer(self).map((peer) => ({ ...peer, answers_messages: false })) : []
+  // The provider of its own account is elsewhere too. Its own listener is not.
+  const hasProvider = self.inbox === 'mailbox' || (self.has_relay && self.inbox !== 'listener')
+  const ownProvider = hasProvider ? asPeer(self).map((peer) => ({ ...peer, answers_messages: false })) : []
   return [...others.flatMap(asPeer), ...ownProvider].slice(0, peersMax)
 }
 

@@ -2,8 +2,9 @@
 
 import { arrivalOf, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import { isCertain } from '../evaluation/greylisting.ts'
 import { type FailureStage, responderName, rowOf } from './failure-table.ts'
-import { isCertain, stepOfAnswer } from './mx-answer.ts'
+import { stepOfAnswer } from './mx-answer.ts'
 import { between, isDelivery, type PathStep, readingStep, stepsOf, type Tested } from './steps.ts'
 
 export type Failure = {

@@ -8,6 +8,7 @@ import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { causeText } from './cause-text.ts'
 import type { Diagnosis } from './diagnose.ts'
 import {
+  blocksProbe,
   type Classification,
   classify,
   type FailureStage,
@@ -131,11 +132,12 @@ const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFa
   facts,
 })
 
-/** A policy rejection is blamed on the server only if all regions are rejected. */
-const asVoted = ({ vote }: VoteView, failure: Classification | null): Classification | null =>
-  failure?.cause === 'blocked' && vote === 'fail'
-    ? { ...failure, cause: refusesAll.cause, stage: refusesAll.stage }
-    : failure
+/** The other locations' votes show whether the server turns away only the probe. */
+function asVoted({ vote, reason }: VoteView, failure: Classification | null): Classification | null {
+  const row = reason === 'sender_blocked' ? blocksProbe : refusesAll
+  const isRevised = reason === 'sender_blocked' || (failure?.cause === 'blocked' && vote === 'fail')
+  return failure !== null && isRevised ? { ...failure, cause: row.cause, stage: row.stage } : failure
+}
 
 const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
   probe_unproven: 'not_verified',

@@ -9,10 +9,11 @@
 
 import { arrivalOf, isService, type Kind, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
+import { isCertain } from '../evaluation/greylisting.ts'
 import { type ReporterEvidence, sightingOf } from './by-reporter.ts'
 import { type Failure, type Position, positionAt, positionByTest, withAnswerOfMx } from './by-test.ts'
 import type { CauseFacts, Explanation, OfMonitor } from './cause-facts.ts'
-import { factsOfAnswer, isCertain, stepOfAnswer } from './mx-answer.ts'
+import { factsOfAnswer, stepOfAnswer } from './mx-answer.ts'
 import type { PathStep, Tested } from './steps.ts'
 
 /** Another monitor of the mail system that is down, or that has passed a test during this outage. */

@@ -109,6 +109,14 @@ export const refusesAll: FailureRow = {
   means: 'the same, from every location',
 }
 
+export const blocksProbe: FailureRow = {
+  outcome: 'blocked',
+  cause: 'blocked',
+  stage: 'our_side',
+  steps: [],
+  means: "a server rejects the probe's address by policy",
+}
+
 export const failureTable: readonly FailureRow[] = [
   {
     outcome: 'not_run',
@@ -119,11 +127,13 @@ export const failureTable: readonly FailureRow[] = [
   },
   {
     outcome: 'blocked',
-    cause: 'blocked',
-    stage: 'our_side',
-    steps: [],
-    means: "a server rejects the probe's address by policy",
+    when: ({ detail }) => detail.reason_code === 'names_no_sender',
+    cause: 'refused',
+    stage: 'refused',
+    ...atMx,
+    means: "a server rejects the message by policy, and names nothing of the probe's",
   },
+  blocksProbe,
   refusesAll,
   {
     when: ({ late }) =>

@@ -1,12 +1,7 @@
 /** What an MX said to the probe, apart from the session that sent the test message. */
-import { fitsGreylisting } from '../../../common/greylisting.ts'
 import type { MxAnswer } from '../../../common/wire/results.ts'
 import type { CauseFacts } from './cause-facts.ts'
 import { isUnknownAddress } from './unknown-address.ts'
-
-/** False if the MX may be turning away only the probe. */
-export const isCertain = ({ outcome, stage = '', server_words = '' }: MxAnswer): boolean =>
-  outcome !== 'blocked' && !(outcome === 'deferred' && fitsGreylisting(server_words, stage))
 
 export const stepOfAnswer = ({ outcome }: MxAnswer) => (outcome === 'dns' ? 'dns' : 'mx')
 

@@ -3,6 +3,7 @@
  * response is the evidence, so a rejection needs neither a self-check nor a wait.
  */
 import { minuteMs } from '../../../common/durations.ts'
+import { dnsCacheMs } from '../../../common/limits.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Evidence } from '../evaluation/evidence.ts'
@@ -42,8 +43,8 @@ const isAboutMessage = ({ stage, port, direction }: ResultDetail): boolean =>
 export const isRejected = (test: Test, target: MonitorTarget): boolean =>
   rejectingOutcomes.includes(test.outcome) && isAboutMessage(test.detail) && !isGreylisted(test, target)
 
-/** A missing domain is noticed only after a while, and servers remember it for a while after its repair. */
-const aroundMissingDomainMs = 15 * minuteMs
+/** A missing domain is noticed only after a while. */
+const unnoticedMs = 15 * minuteMs
 
 /** Servers rightly reject a sender whose domain does not exist. */
 export const mayBeOwnFault = ({ sent_ms, outcome }: OfferedMessage, probe: ImpairmentHistory): boolean =>
@@ -51,8 +52,8 @@ export const mayBeOwnFault = ({ sent_ms, outcome }: OfferedMessage, probe: Impai
   impairedSpans(probe).some(
     ({ code, noticed_ms, until_ms }) =>
       code === 'return_domain_missing' &&
-      sent_ms > noticed_ms - aroundMissingDomainMs &&
-      sent_ms < (until_ms ?? sent_ms) + aroundMissingDomainMs,
+      sent_ms > noticed_ms - unnoticedMs &&
+      sent_ms < (until_ms ?? sent_ms) + dnsCacheMs,
   )
 
 /** Only then can the pattern have grown, so neither an outage nor a pending monitor causes a review. */

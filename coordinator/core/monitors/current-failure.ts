@@ -1,10 +1,13 @@
 /** What is failing while a monitor has no incident yet. It is only shown, and changes no status. */
 
+import { followUpTimes } from '../../../common/follow-up.ts'
+import { deferralLastsMs } from '../../../common/greylisting.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import { deferralOf, greylistingHoldMs } from '../evaluation/greylisting.ts'
+import { deferralOf } from '../evaluation/greylisting.ts'
+import { lateMailWaitMs } from '../evaluation/lasting.ts'
 import { isHardFailure, isPass, type TestFact } from '../evaluation/verdict.ts'
 import { causeOfTest } from '../incidents/cause.ts'
 import { serviceOf } from '../incidents/failure-table.ts'
@@ -51,16 +54,19 @@ export function currentFailureOf(monitor: Failing): CurrentFailure | null {
   const since_ms = monitor.suspected_ms ?? Math.min(...failures.map(({ started_ms }) => started_ms))
   const deferral = deferralOf({ ...detail, outcome }, detail.server_words ?? '', target)
   const greylisting = deferral?.maybe_greylisted === true
-  const holdS = greylistingHoldMs({ ...newest, ...deferral }) / 1000
+  const waitS = lateMailWaitMs({ ...newest, ...deferral }, monitor) / 1000
+  const followUp = deferral?.unexplained && followUpTimes(monitor)
   const mayFail = ({ probe_id, test, clock_offset_ms }: Location) =>
     failures.some((failure) => failure.probe_id === probe_id) ||
     !(test !== null && isPass(test.outcome) && test.started_ms + (clock_offset_ms ?? 0) > since_ms)
   const timing = {
     // The probe sends no follow-up after these (probe/schedule/follow-up.ts).
-    ...((greylisting || outcome === 'blocked') && { overdue_s: null }),
+    ...((greylisting || outcome === 'blocked') && !followUp && { overdue_s: null }),
     ...(!isHardFailure(outcome) && { hard_confirm_s: 0 }),
     // Like a hard failure, it must be seen again after the wait.
-    ...(holdS > 0 && { hard_confirm_s: holdS + timeout_s }),
+    ...(waitS > 0 && { hard_confirm_s: waitS + timeout_s }),
+    // The test itself makes that attempt. Other locations, or a spare, begin when it is overdue.
+    ...(followUp && { hard_confirm_s: deferralLastsMs / 1000 + followUp.overdueS }),
   }
   return {
     since_ms,

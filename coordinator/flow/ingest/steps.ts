@@ -7,7 +7,8 @@ import { announce, announceAll, announceResults } from '../../store/db/announce.
 import { wakeForTrials } from '../../store/fleet/track-records.ts'
 import { deleteMissingMessages } from '../../store/loss/messages.ts'
 import { requestLossReviews } from '../../store/loss/states.ts'
-import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
+import { deferralOutcomes, saveAttempts } from '../../store/monitors/failed-attempts.ts'
+import { requestEvaluations } from '../../store/monitors/monitor-changes.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteRelayCaps } from '../fleet/relay-caps.ts'
@@ -37,7 +38,15 @@ export const stepsAfterIngest: readonly StepAfterIngest[] = [
   {
     name: 'failed attempts',
     takes: ['attempts'],
-    run: ({ database: { system } }, { attempts }, probe) => saveAttempts(system, probe.id, attempts),
+    async run({ database: { system } }, { attempts }, probe) {
+      await saveAttempts(system, probe.id, attempts)
+      const deferred = attempts.flatMap(({ customer_id, monitor_id: id, failure }) =>
+        deferralOutcomes.includes(failure?.outcome ?? '') ? { customer_id, id } : [],
+      )
+      if (deferred.length === 0) return
+      await requestEvaluations(system, deferred)
+      await announce(system, 'judge')
+    },
   },
   {
     name: 'dashboard updates',

@@ -17,7 +17,12 @@ import { forwardQuotasOf } from '../../core/monitors/quotas/forward-quota.ts'
 import { sharingWarnings } from '../../core/monitors/quotas/sharing-warnings.ts'
 import type { SettingWarning } from '../../core/monitors/setting-warnings.ts'
 import { deriveSettings, type Facts, type Level, wantedPeriodS } from '../../core/monitors/settings/derive.ts'
-import { countLocations, type KnownProbe, newMonitor } from '../../core/monitors/settings/locations.ts'
+import {
+  areRelayed,
+  countLocations,
+  type KnownProbe,
+  newMonitor,
+} from '../../core/monitors/settings/locations.ts'
 import type { Derived, Wish } from '../../core/monitors/settings/wish.ts'
 import { asCustomer } from '../../store/access/team.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -104,6 +109,10 @@ export async function deriveAll(
         ...locations,
         wanted_period_s,
         slowed_by: (isSlowed && share?.slowed_by) || null,
+        relayed: areRelayed(
+          draft,
+          probes.filter(({ probe_id }) => sender?.probe_ids.includes(probe_id)),
+        ),
       },
       is_troubled: stored?.is_troubled === true,
       warnings: () => (sender ? sharingWarnings({ ...sender, ...settings }, allowances, own) : []),

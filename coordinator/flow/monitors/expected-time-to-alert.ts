@@ -9,6 +9,7 @@ import { stepsOfPolicies, stepsOfTeam } from '../../store/monitors/time-to-alert
 
 /** `id` is null for a new monitor. */
 export type MonitorDraft = Derived & {
+  relayed: boolean
   daily_budget: number | null
   escalation_policy_id: string | null
   id: string | null

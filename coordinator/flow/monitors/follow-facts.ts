@@ -4,7 +4,7 @@ import { overdueSMin } from '../../../common/follow-up.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { needsReassignment } from '../../contract/monitors/monitor-settings.ts'
 import { reasonOf, timeChange } from '../../core/monitors/settings/changes.ts'
-import { type Derived, derivedNames } from '../../core/monitors/settings/wish.ts'
+import { derivedNames } from '../../core/monitors/settings/wish.ts'
 import { insertAudits } from '../../store/access/audit-log.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import {
@@ -36,6 +36,8 @@ export const settingsQueue = (): Queue<MonitorToDerive> => ({
   handle: async (tx, monitors) => void (await followFacts(tx, monitors)),
 })
 
+const followedNames = [...derivedNames, 'relayed'] as const
+
 type Context = Pick<Transaction, 'sql' | 'settings' | 'runtime'>
 
 /** The caller has locked the monitors. Returns how many got other settings. */
@@ -47,7 +49,7 @@ export async function followFacts(context: Context, monitors: readonly MonitorTo
   const steps = monitors.map((before, index) => {
     const isHeld = before.is_troubled || before.is_deleted
     const after = { ...before, ...(!isHeld && derived[index]?.settings) }
-    return { before, after, changed: derivedNames.filter((name) => before[name] !== after[name]) }
+    return { before, after, changed: followedNames.filter((name) => before[name] !== after[name]) }
   })
   await saveDerived(
     sql,
@@ -68,7 +70,7 @@ export async function followFacts(context: Context, monitors: readonly MonitorTo
     changes.map(({ before, after, changed }) => {
       const overdue_s = after.follow_up ? (before.overdue_s ?? overdueSMin) : null
       const time = timeChange(before, { ...after, overdue_s }, reasonOf(before, after))
-      const valuesOf = (of: Derived) => Object.fromEntries(changed.map((name) => [name, of[name]]))
+      const valuesOf = (of: MonitorToDerive) => Object.fromEntries(changed.map((name) => [name, of[name]]))
       return { ...before, detail: { ...valuesOf(after), was: valuesOf(before), ...time } }
     }),
   )

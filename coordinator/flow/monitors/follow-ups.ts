@@ -16,8 +16,8 @@ export async function learnOverdue(tx: Transaction, monitors: readonly ClaimedMo
   })
   if (changed.length === 0) return
   const saved = await saveOverdue(sql, changed)
-  const learned = changed.flatMap(({ monitor_id: id, customer_id, rules, overdue_s }) => {
-    const time = timeChange(rules, { ...rules, overdue_s }, 'reply_times')
+  const learned = changed.flatMap(({ monitor_id: id, customer_id, rules, relayed, overdue_s }) => {
+    const time = timeChange({ ...rules, relayed }, { ...rules, relayed, overdue_s }, 'reply_times')
     return time.time_to_alert && saved.some((one) => one.id === id) ? { id, customer_id, detail: time } : []
   })
   await recordAdjustments(tx, learned)

@@ -27,7 +27,7 @@ export type ClaimedMonitor = Pick<
   Tables['monitor_states'],
   'customer_id' | 'monitor_id' | 'incident_id' | 'decision'
 > &
-  Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation' | 'created_at'> &
+  Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation' | 'created_at' | 'relayed'> &
   Pick<TestPlan, 'kind' | 'target'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState; failing_locations: FailingLocations | null }> & {
     system_name: string | null
@@ -75,7 +75,7 @@ export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Pr
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
-      ${settingColumns(sql)}, ${overdueColumn(sql)}
+      ${settingColumns(sql)}, ${overdueColumn(sql)}, m.relayed
     from ${monitorTable(sql, monitors)}
     cross join lateral (
       select * from monitor_states where customer_id = w.customer_id and monitor_id = w.monitor_id offset 0) s

@@ -6,20 +6,23 @@
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { sendsMail, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
-import { deferralOf } from '../../core/evaluation/greylisting.ts'
+import { deferralOf, relayingOf } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
 import { failsWidely } from '../../core/evaluation/self-checks/fails-widely.ts'
 import { type FailedTestContext, probeRecordOf } from '../../core/evaluation/self-checks/record.ts'
 import { readSteps } from '../../core/evaluation/self-checks/table.ts'
+import { mayBeBlock } from '../../core/evaluation/substitutes.ts'
 import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
 import { isRefusal } from '../../core/fleet/trial-states.ts'
 import { monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection, runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import { loadDeferred } from '../monitors/failed-attempts.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import { type LocationRow, loadLocations, loadPools } from './locations.ts'
 import { readOtherTests } from './self-checks.ts'
+import { loadServiceFailures } from './service-failures.ts'
 import { loadPasses, loadTests, type TestRow } from './tests.ts'
 
 type Options = { withoutReferences?: boolean; testsSinceMs?: number }
@@ -32,9 +35,10 @@ export async function loadEvidence(
   monitors: readonly ClaimedMonitor[],
   { withoutReferences = false, testsSinceMs = Number.POSITIVE_INFINITY }: Options = {},
 ): Promise<WithEvidence[]> {
-  const [locationsOf, overdueOf, observing_since_ms] = await Promise.all([
+  const [locationsOf, overdueOf, deferredOf, observing_since_ms] = await Promise.all([
     loadLocations(sql, monitors),
     loadOverdue(sql, monitors),
+    loadDeferred(sql, monitors),
     observingSince(sql),
   ])
   const locations = monitors.flatMap(locationsOf)
@@ -44,7 +48,12 @@ export async function loadEvidence(
   const lastPassOf = (location: LocationRow) => rowsOf(location).find(({ outcome }) => isPass(outcome))
   const otherTestsOf = await readOtherTests(
     sql,
-    locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
+    locations.map((location) => ({
+      probe_id: location.probe_id,
+      tests: rowsOf(location),
+      relayedTo:
+        location.relay !== null && location.monitor.port === 25 ? location.monitor.target_domain : null,
+    })),
   )
   const facts = new Map(
     locations.map((location) => {
@@ -78,26 +87,34 @@ export async function loadEvidence(
     (joinedMsOf(location) ?? Number.POSITIVE_INFINITY)
   const needsPool = (monitor: ClaimedMonitor) => {
     const [first, ...others] = locationsOf(monitor)
-    const isAloneAndRejected = first && others.length === 0 && testsOf(first)[0]?.outcome === 'blocked'
+    const isAloneAndRejected = first && others.length === 0 && testsOf(first).slice(0, 1).some(mayBeBlock)
     return isAloneAndRejected || locationsOf(monitor).some(({ lost }) => lost)
   }
+  const needsServices = (monitor: ClaimedMonitor) =>
+    monitor.decision !== 'down' && locationsOf(monitor).some((one) => testsOf(one)[0]?.behind_relay)
   const withPasses = new Set(monitors.filter(needsPasses).flatMap(locationsOf))
-  const [olderPassesOf, poolOf] = await Promise.all([
+  const [olderPassesOf, poolOf, servicesOf] = await Promise.all([
     loadPasses(
       sql,
       locations.filter((one) => mayBeTrial(one) || (withPasses.has(one) && lastPassOf(one) === undefined)),
       (location) => (lastPassOf(location) ? (rowsOf(location).at(-1)?.started_ms ?? null) : null),
     ),
     loadPools(sql, monitors.filter(needsPool), locationsOf),
+    loadServiceFailures(sql, monitors.filter(needsServices)),
   ])
   const passedMsOf = (location: LocationRow) =>
     withPasses.has(location) ? (lastPassOf(location) ?? olderPassesOf(location)[0])?.started_ms : undefined
+  const deferredMsOf = ({ monitor, probe_id }: LocationRow) => {
+    const found = deferredOf(monitor).find((one) => one.probe_id === probe_id)
+    return found && { deferred_ms: found.started_ms }
+  }
   const evidenceOf = (location: LocationRow): LocationEvidence => ({
     ...factsOfProbe(location),
     tests: testsOf(location),
     overdue: overdueOf(location.monitor)
       .filter(({ probe_id }) => probe_id === location.probe_id)
       .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
+    ...deferredMsOf(location),
     passed_ms: passedMsOf(location) ?? null,
     joined_ms: joinedMsOf(location, olderPassesOf(location)[0]?.started_ms),
     ...(isRefusal(location.monitor.trials[location.probe_id]) && { is_refused: true }),
@@ -108,6 +125,7 @@ export async function loadEvidence(
       locations: locationsOf(monitor).map(evidenceOf),
       ...(withoutReferences && { without_references: true }),
       ...(setupOf(monitor.kind) === 'responder' && { has_responder: true }),
+      ...(needsServices(monitor) && { service_failures: servicesOf(monitor) }),
       pool: poolOf(monitor),
       observing_since_ms,
       late_since_ms: monitor.late_since_ms,
@@ -162,7 +180,7 @@ function factOf(row: TestRow, { record, monitor }: Omit<FailedTestContext, 'test
   }
   if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
   if (row.is_short) test.followed_up = true
-  Object.assign(test, deferralOf(row, row.response, monitor.target))
+  Object.assign(test, deferralOf(row, row.response, monitor.target), relayingOf(row))
   return test
 }
 

@@ -14,7 +14,8 @@ import { needsSteps } from '../../core/evaluation/self-checks/table.ts'
 import { merged } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
-type Location = { probe_id: string; tests: readonly OwnTest[] }
+/** `relayedTo`: the domain of a check on port 25, if the probe's messages go through a relay. */
+type Location = { probe_id: string; tests: readonly OwnTest[]; relayedTo?: string | null }
 /** The tests that one probe ran between two reboots. */
 type Boot = { probe_id: string; boot_id: string; tests: OwnTest[] }
 
@@ -28,14 +29,15 @@ export async function readOtherTests(
 ): Promise<(probeId: string, tests: readonly OwnTest[]) => OtherTests> {
   const boots = bootsOf(locations)
   if (boots.length === 0) return () => noOtherTests
-  const [selfChecks, returns, failures, greetings] = await Promise.all([
+  const [selfChecks, returns, relayed, failures, greetings] = await Promise.all([
     readSelfChecks(sql, boots),
     readReturns(sql, boots),
+    readRelayedReturns(sql, locations),
     readFailures(sql, boots),
     readGreetings(sql, boots),
   ])
   const selfChecksOf = byProbe(selfChecks)
-  const returnsOf = byProbe(returns)
+  const returnsOf = byProbe([...returns, ...relayed])
   const failuresOf = byProbe(failures)
   const greetingsOf = byProbe(greetings)
   return (probeId, tests) => {
@@ -99,6 +101,17 @@ function readReturns(sql: Sql, boots: readonly Boot[]): Promise<(NewestReturn & 
       ${newestThat(sql`true`)}
       union ${newestThat(sql`reached @> '{lookup}'`)}
       union ${newestThat(sql`reached @> '{lookup,verified_tls}'`)}) as f`
+}
+
+/** The newest relayed message that came back from each domain whose port 25 is silent to the probe. */
+async function readRelayedReturns(sql: Sql, locations: readonly Location[]) {
+  const silent = locations.filter(({ relayedTo, tests }) => relayedTo && tests[0]?.outcome === 'unreachable')
+  if (silent.length === 0) return []
+  return await sql<(NewestReturn & { probe_id: string })[]>`
+    select probe_id, boot_id, domain, started_uptime_ms, reached from probe_proofs
+    join unnest(${silent.map(({ probe_id }) => probe_id)}::uuid[],
+      ${silent.map(({ relayedTo }) => relayedTo ?? '')}::text[]) as w (probe_id, domain)
+      using (probe_id, domain)`
 }
 
 const bootRows = (sql: Sql, boots: readonly Boot[]) => sql`

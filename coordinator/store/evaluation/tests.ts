@@ -1,4 +1,5 @@
 /** The tests that evaluations read, for many locations at once. */
+import type { MxAnswer } from '../../../common/wire/results.ts'
 import { passSufficesBeforeMs } from '../../core/evaluation/needed-tests.ts'
 import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { OwnTest } from '../../core/evaluation/self-checks/record.ts'
@@ -21,6 +22,7 @@ export type TestRow = Pick<
   OwnTest & {
     is_short: boolean
     response: string
+    mx_answer: MxAnswer | null
   }
 type Placed = TestRow & { place: number }
 
@@ -230,7 +232,7 @@ function testColumns(sql: Sql): Part {
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
     detail ? 'short_timeout_s' as is_short, detail @> '{"network_ok": true}' as network_ok,
     detail->>'peer_check' as peer_check, detail->>'reason_code' as reason_code,
-    detail->>'direction' as direction, detail->>'relay' as relay,
+    detail->>'direction' as direction, detail->>'relay' as relay, detail->'mx_answer' as mx_answer,
     case when r.outcome in ('deferred', 'blocked') then coalesce(detail->>'server_words', '') else '' end
       as response`
 }

@@ -6,6 +6,7 @@ import { isLost, relayOf, returnAddressOf } from './probes.ts'
 export const readFleet = async (sql: Sql): Promise<FleetMember[]> =>
   await sql<FleetMember[]>`
     select id as probe_id, region, asn, ${isLost(sql)} as lost, ${relayOf(sql)} is not null as has_relay,
+      health#>>'{inbox_source,kind}' as inbox,
       ${returnAddressOf(sql)} as address,
       ${relayOf(sql)} is not null or health#>>'{inbox_source,kind}' is distinct from 'listener'
         as uses_account

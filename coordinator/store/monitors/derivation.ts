@@ -16,8 +16,8 @@ import { assignedProbeIds } from './senders.ts'
 import { routeHosts } from './volumes.ts'
 
 /** Stored beside the derived settings. */
-export type Basis = Locations & { wanted_period_s: number | null; slowed_by: Holder | null }
-export const basisNames = ['counted_probes', 'locations', 'wanted_period_s', 'slowed_by'] as const
+export type Basis = Locations & { wanted_period_s: number | null; slowed_by: Holder | null; relayed: boolean }
+export const basisNames = ['counted_probes', 'locations', 'wanted_period_s', 'slowed_by', 'relayed'] as const
 
 export type StoredFacts = Basis &
   Pick<LocatedMonitor, 'is_new' | 'joined' | 'trials'> &
@@ -42,7 +42,7 @@ export const levelOfMonitor = (sql: Sql): Part => sql`coalesce((
 
 /** The trial of a replaced host is left out, because whatever fails there is a fault to repair. */
 const factColumns = (sql: Sql): Part => sql`
-  m.counted_probes, m.locations, m.wanted_period_s, m.slowed_by, m.joined,
+  m.counted_probes, m.locations, m.wanted_period_s, m.slowed_by, m.relayed, m.joined,
   m.trials - array(select id::text from probes where host_since > m.created_at) as trials,
   s.watched_since is null and (s.decision = 'pending') is not false as is_new,
   (${isTroubled(sql)}) is true as is_troubled, m.pause is not null or m.deleted_at is not null as is_idle,

@@ -1,5 +1,7 @@
 /** Why tests that are still running cannot send their message. */
 import type { AttemptNote } from '../../../common/wire/results.ts'
+import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
+import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 export async function saveAttempts(
@@ -28,3 +30,21 @@ export const failedAttemptsOf = (sql: Sql): Part => sql`(
   select coalesce(jsonb_agg(a.failure || jsonb_build_object(
     'probe_id', a.probe_id, 'started_ms', extract(epoch from a.started_at) * 1000)), '[]')
   from failed_attempts a where a.customer_id = m.customer_id and a.monitor_id = m.id)`
+
+/** A test goes on after these only if the response was a 4xx. */
+export const deferralOutcomes = ['deferred', 'blocked']
+
+/** For each probe, the start of its newest running test that the server defers. */
+export const loadDeferred = <Monitor extends OfMonitor>(sql: Sql, monitors: readonly Monitor[]) =>
+  rowsFor(
+    monitors,
+    () => sql<{ place: number; probe_id: string; started_ms: number }[]>`
+      select w.place, a.probe_id, least(a.started_at + ${clockCorrection(sql, 'p')}, now()) as started_ms
+      from ${monitorTable(sql, monitors)}
+      cross join lateral (
+        select probe_id, max(started_at) as started_at from failed_attempts
+        where customer_id = w.customer_id and monitor_id = w.monitor_id
+          and failure->>'outcome' = any(${deferralOutcomes}::text[])
+        group by probe_id) a
+      join probes p on p.id = a.probe_id`,
+  )

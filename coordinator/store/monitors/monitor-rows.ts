@@ -83,6 +83,7 @@ export type MonitorRow = MonitorSettings &
     latest: LatestTest[]
     /** What an evaluation would read. Null if every location's newest test has passed. */
     evidence: WithEvidence | null
+    relayed: boolean
     failed_attempts: FailedAttempt[]
     running_tests: RunningTest[]
     /** The start of the first failed test, while a failure is being confirmed. */
@@ -158,7 +159,7 @@ const bareMonitors = (sql: Sql, whose: Whose) => sql`
     (select labels from customers where id = m.customer_id) as customer_labels,
     ${forwardTag(sql)} as forward_tag,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
-    ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)},
+    ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)}, m.relayed,
     m.wish, ${levelOfMonitor(sql)} as level, m.wanted_period_s, m.slowed_by, ${trialsOf(sql)} as trials,
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,
     case when s.decision = 'down'

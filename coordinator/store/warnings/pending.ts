@@ -17,7 +17,7 @@ export async function pendingOfMonitors(
   const ofMonitor = sql`customer_id = w.customer_id and monitor_id = w.monitor_id`
   // Of these times, only `decision_since` follows a clock that is set back.
   const rows = await sql<(Timing & Omit<Required<Pending>, 'time_to_alert_ms'>)[]>`
-    select w.monitor_id, ${settingColumns(sql)}, ${overdueColumn(sql)},
+    select w.monitor_id, ${settingColumns(sql)}, ${overdueColumn(sql)}, m.relayed,
       least(s.decision_since,
         greatest(m.created_at, span.start_at, (select max(end_at) from pauses where ${ofMonitor})))
         as since_ms,

@@ -1,5 +1,5 @@
 import { calendarDay, dayMs } from '../../../common/durations.ts'
-import { followUpTimes } from '../../../common/follow-up.ts'
+import { followUpTimes, relayWaitS } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
@@ -86,19 +86,15 @@ function followUpFact(monitor: Monitor): Fact {
       note: 'the timeout leaves no room for them at the usual reply time',
     }
   const fails = `without a reply to either, it fails after ${seconds(times.timeoutS)}`
-  const caution = relayCaution(monitor)
+  const isRelayed = monitor.verdicts.some(({ relay }) => relay)
   return {
     term,
     value: `after ${seconds(times.sendS)} without a reply`,
-    note: caution === null ? `${fails}, unless greylisted` : `${fails}. ${caution}`,
+    note: isRelayed
+      ? `${fails}. A relay hides greylisting, so a message after ${seconds(relayWaitS(times))} must fail too`
+      : `${fails}, unless greylisted`,
   }
 }
-
-/** Null unless the monitor has a short timeout and sends through a relay. */
-export const relayCaution = (monitor: Monitor): string | null =>
-  followUpTimes(monitor) !== null && monitor.verdicts.some(({ relay }) => relay)
-    ? 'The relay hides greylisting, so greylisted mail alerts too. Exempt the test address, or use Classic.'
-    : null
 
 const unstampedFact = ({ accept_echo }: Monitor): Fact => ({
   term: 'Plain forwards',

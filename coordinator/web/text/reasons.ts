@@ -11,6 +11,7 @@ const decisionReasons: Record<EvaluationReason | 'flapping' | 'evaluation_fails'
   first_return: { mail: 'First reply received', service: 'First test passed' },
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },
   mail_is_slow: { mail: 'Replies are slow', service: 'The service responds slowly' },
+  tests_deferred: 'The server defers the tests',
   test_failed: 'A test failed; waiting for confirmation',
   votes_missing: 'Waiting for the failure to be confirmed',
   hard_failure_held: 'Failing; waiting to see if it persists',

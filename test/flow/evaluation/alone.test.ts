@@ -64,7 +64,7 @@ test('also after an incident about missing results, and it counts from the start
   expect((await monitor.state()).state.reason).toBe('too_few_witnesses')
   await failsTwice(monitor, stopped)
   expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN /)])
-  expect(await monitor.incidents()).toMatchObject([{}, { since_at: monitor.startMs - 200_000 }])
+  expect(await monitor.incidents()).toMatchObject([{ since_at: monitor.startMs - 200_000 }])
 })
 
 test('a quorum of one without a reference server: a plain DOWN', async () => {

@@ -14,6 +14,9 @@ const quick = { follow_up: true }
 const detail = { short_timeout_s: 180, relay: 'smtp.relay.example' }
 const timedOut = { outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail } as const
 
+/** Behind a relay, a message from after the greylisting delay must time out too. */
+const before = { ...timedOut, agoS: 515 }
+
 async function delayed() {
   const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: quick })
   const overdue = monitor.result(timedOut)
@@ -26,7 +29,7 @@ async function delayed() {
       where customer_id = ${monitor.customerId} and state = 'pending' returning text`
     return sent.map(({ text }) => text).join('\n')
   }
-  await monitor.report('eu', [overdue])
+  await monitor.report('eu', [before, overdue])
   return { monitor, overdue, news, alert: await news() }
 }
 
@@ -82,7 +85,7 @@ test('the delays of a group end in one UP, or one every five minutes', async () 
   const others: WatchedMonitor[] = []
   for (let count = 0; count < 3; count++)
     others.push(await WatchedMonitor.create(api, { beside: first, regions: ['eu'], settings: quick }))
-  for (const other of others) await other.report('eu', [timedOut])
+  for (const other of others) await other.report('eu', [before, timedOut])
   await news()
   await api.admin`update incidents set server = '192.0.2.25', server_name = 'mx.host.example'
     where customer_id = ${first.customerId}`

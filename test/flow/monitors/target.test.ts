@@ -206,7 +206,7 @@ describe('a message that is deferred until the deadline', () => {
     await askAgain()
     await answer({ eu: deferred })
     expect(await verdictOfEu()).toMatchObject({ verdict: 'abstain', reason: 'never_passed_greylisting' })
-    expect((await monitor.state()).decision).toBe('up')
+    expect((await monitor.state()).state).toMatchObject({ reason: 'tests_deferred', suspicion: null })
   })
 
   test('is initial greylisting if only the old target has passed', async () => {

@@ -26,18 +26,18 @@ const smtp = { host: 'mail.example', address: 'ann@mail.example' }
 const submission = { ...smtp, port: 587, tls: 'starttls', auth: { user: 'ann', password: 'secret' } }
 
 test.each([
-  ['451 4.7.1 Ratelimit', 'after a login', false, submission],
-  ['450 4.2.0 Greylisted', 'after a login', true, submission],
-  ['451 4.7.1 Ratelimit', 'without a login', true, smtp],
-  ['451 4.7.1 Service unavailable - try again later', 'from a dead milter', false, smtp],
-])('%s %s: waiting for greylisting is %s', async (server_words, _, greylisting, target) => {
+  ['451 4.7.1 Ratelimit', 'after a login', 11, submission],
+  ['450 4.2.0 Greylisted', 'after a login', 28, submission],
+  ['451 4.7.1 Ratelimit', 'without a login', 16, smtp],
+  ['451 4.7.1 Service unavailable - try again later', 'from a dead milter', 11, smtp],
+])('%s %s: the alert comes in minute %i', async (server_words, _, alertMinute, target) => {
   const { story, shown } = await begin({ kind: 'smtp', target, mode: 'seed', retest_wait_s: 60 })
   const failure = { outcome: 'deferred', detail: { stage: 'rcpt', server_words } }
   Object.assign(story.serverOf('mail.example'), { isUp: false, failure })
   expect(await story.pass(5, 5)).toEqual([])
   const { current_failure } = await shown()
   const messages = [...(await story.pass(2)), ...(await story.pass(16, 4))]
-  const alertMinute = greylisting ? 28 : 11
+  const greylisting = alertMinute > 11
   expect(messages).toEqual([expect.stringContaining(`${alertMinute} Acme: DOWN`)])
   expect(current_failure).toMatchObject({ greylisting, text: expect.stringContaining(server_words) })
   expect(minuteOf(current_failure.alerts_at) - alertMinute).toSatisfy((more: number) => more >= 0 && more < 3)

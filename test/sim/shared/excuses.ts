@@ -3,7 +3,7 @@ import type { Cause, Fleet, Monitor } from './setting.ts'
 import type { SharedWorld } from './world.ts'
 
 /** ../README.md explains each. */
-export type Excuse = 'own_port_unproven' | 'nobody_to_ask' | 'alone_and_alike' | 'relay_hides_server'
+export type Excuse = 'sole_probe' | 'nobody_to_ask' | 'alone_and_alike' | 'relay_hides_server'
 
 const silences: readonly Cause['fault'][] = ['dropped', 'closed', 'swallowed']
 
@@ -12,12 +12,14 @@ export function excuseFor(
   monitor: Monitor,
   world: SharedWorld,
   fleet: Fleet,
+  isTold: boolean,
 ): Excuse | undefined {
   const { causes } = world.network
-  const { quorum } = monitor.rules
   if (kind === 'false_page') {
-    const isOwnPort = causes.some(({ ownFault }) => ownFault === 'port_25' || ownFault === 'intercepted')
-    return isOwnPort && quorum === 1 ? 'own_port_unproven' : undefined
+    const isOwnSide = causes.some(({ ownFault }) =>
+      ['port_25', 'intercepted', 'inbox'].includes(ownFault ?? ''),
+    )
+    return isOwnSide && fleet.probes.length === 1 && !fleet.hasReference ? 'sole_probe' : undefined
   }
   const outage = causes.find(({ monitors }) => monitors.includes(monitor))
   if (outage === undefined || !['missed', 'late', 'baseless_operator_page'].includes(kind)) return undefined
@@ -26,8 +28,9 @@ export function excuseFor(
     (probe) => !faulty.includes(probe) && probe.provider !== outage.provider,
   )
   const hasReference = fleet.hasReference && !causes.some(({ at }) => at === 'reference')
-  if (working.length <= 1 && !hasReference) {
-    if (silences.includes(outage.fault) && (quorum > 1 || fleet.hasReference)) return 'nobody_to_ask'
+  if (isTold && working.length <= 1 && !hasReference) {
+    const hasLostPeers = fleet.probes.length > 1
+    if (hasLostPeers || (silences.includes(outage.fault) && fleet.hasReference)) return 'nobody_to_ask'
     const witnesses = new Set(outage.monitors.map((one) => (outage.at === 'zone' ? one : one.server)))
     if (witnesses.size > 1) return 'alone_and_alike'
   }

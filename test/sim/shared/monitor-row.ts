@@ -13,7 +13,7 @@ import type {
   LocationEvidence,
   MonitorState,
 } from '../../../coordinator/core/evaluation/evidence.ts'
-import { deferralOf } from '../../../coordinator/core/evaluation/greylisting.ts'
+import { deferralOf, relayingOf } from '../../../coordinator/core/evaluation/greylisting.ts'
 import {
   passSufficesBeforeMs,
   testsNeededSinceMs,
@@ -99,6 +99,7 @@ export class MonitorRow {
     const fact = {
       ...{ id, cause, attempt, first_test_id, outcome, stage: own.stage, started_ms, finished_ms },
       ...deferralOf({ ...detail, outcome }, detail.server_words ?? '', this.monitor.plan.target),
+      ...relayingOf({ ...detail, outcome }),
       ...(detail.short_timeout_s && { followed_up: true as const }),
       reported_ms: nowMs,
       steps: [],

@@ -1,9 +1,12 @@
 /** What happens to the probes' messages and sessions under the active causes, and what they then report. */
+import { dnsCacheMs } from '../../../common/limits.ts'
 import type { PeerChecks, PeerMx } from '../../../common/wire/peers.ts'
 import type { Health, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { peersOf } from '../../../coordinator/core/fleet/peers.ts'
 import type { PeerResponse } from '../../../probe/peers/ask-peers.ts'
+import { answerOf } from '../../../probe/runner/ask-mx.ts'
 import type { Failure } from '../../../probe/runner/round-trip-state.ts'
+import { deferredWith } from '../deferrals.ts'
 import type { Events } from '../events.ts'
 import type { Carried, CustomerMail, Homecoming } from '../mail.ts'
 import type { PeerNetwork } from '../own-checks.ts'
@@ -38,12 +41,19 @@ function failureAt(fault: ServerFault | undefined, server: ResultDetail): Failur
   return fault && failures[fault]
 }
 
+const serverOf = ({ server, domain }: Monitor) => ({
+  mx: `mx.${server.provider ?? domain}`,
+  address: server.address,
+})
+
 export class SharedNetwork implements PeerNetwork {
   causes: readonly Cause[] = []
   readonly #fleet: Fleet
   readonly #events: Events
   readonly #random: Random
   readonly #memories: Map<string, Memory>
+  /** When a greylisting server first saw each sender and recipient. */
+  readonly #greylist = new Map<string, number>()
 
   constructor(fleet: Fleet, events: Events, random: Random) {
     this.#fleet = fleet
@@ -75,7 +85,8 @@ export class SharedNetwork implements PeerNetwork {
     )
 
   resolves = (id: string): boolean => !this.has(id, 'uplink', 'resolver')
-  sends = (id: string): boolean => this.resolves(id) && !this.has(id, 'port_25')
+  sends = (id: string): boolean =>
+    this.resolves(id) && !this.has(id, 'port_25') && this.#probeOf(id).hasPort25
   dialogueMs = (): number => this.#random.lognormal(400, 0.6)
 
   session(from: string, to: string): PeerResponse {
@@ -91,7 +102,7 @@ export class SharedNetwork implements PeerNetwork {
   exchange(from: string, to: string): PeerResponse {
     const delivers = (sender: string, recipient: string) => {
       const isDelivered =
-        this.sends(sender) &&
+        (this.sends(sender) || (this.#probeOf(sender).provider !== null && this.resolves(sender))) &&
         !this.has(sender, 'intercepted', 'account') &&
         !this.has(recipient, 'return_zone', 'account', 'uplink') &&
         this.#takesMail(recipient)
@@ -110,23 +121,59 @@ export class SharedNetwork implements PeerNetwork {
     const outage = this.#active().find(({ monitors }) => monitors.includes(monitor))
     const fault = outage?.fault
     const { provider, domain } = this.#probeOf(probeId)
-    const server = { mx: `mx.${monitor.server.provider ?? monitor.domain}`, address: monitor.server.address }
+    const server = serverOf(monitor)
     const back = this.#backFrom(fault, nowMs)
     if (provider !== null) {
       // The relay queues a message that the server does not take yet.
-      const isQueued = outage && failureAt(fault, server)?.permanent === false
+      const isQueued = this.#failureOf(monitor, provider)?.permanent === false
+      const retryMs = Math.max(outage?.toMs ?? 0, nowMs + this.#random.between(5, 20) * 60_000)
       return this.#relayed(
         probeId,
         domain.relay ?? '',
         nowMs,
-        isQueued ? this.#backFrom(undefined, outage.toMs) : back,
+        isQueued ? this.#backFrom(undefined, retryMs) : back,
       )
     }
-    const isUnverified = monitor.server.verifies && this.has(probeId, 'return_zone')
+    const isUnverified = monitor.server.verifies && this.#seemsMissing(probeId)
     const failure =
       this.#ownFailure(probeId, server, fault) ??
-      failureAt(fault ?? (isUnverified ? 'refused' : undefined), server)
+      this.#failureOf(monitor, probeId) ??
+      failureAt(isUnverified ? 'refused' : undefined, server)
     return this.#direct(probeId, { nowMs, budgetMs }, failure, back, server)
+  }
+
+  /** A filter answers only after the message, which this question does not send. */
+  askMx(probeId: string, address: string): ReturnType<typeof answerOf> | 'accepts' {
+    const monitor = this.#fleet.monitors.find(({ domain }) => address.endsWith(`@${domain}`)) as Monitor
+    if (!this.sends(probeId)) return undefined
+    const failure = this.#failureOf(monitor, probeId)
+    const isLater = ['data', 'accept'].includes(failure?.detail.stage ?? '')
+    return failure === undefined || isLater ? 'accepts' : answerOf(failure, 'open')
+  }
+
+  #failureOf(monitor: Monitor, sender: string): Failure | undefined {
+    const { nowMs } = this.#events
+    const cause = this.#active().find(
+      ({ monitors, delay }) => monitors.includes(monitor) || delay?.server === monitor.server,
+    )
+    const { fault, delay, deferral } = cause ?? {}
+    if (delay?.greylistMs === null) return failureAt('closed', serverOf(monitor))
+    const isGreylisted =
+      delay && nowMs < this.#greylist.getOrInsert(`${sender} ${monitor.id}`, nowMs) + delay.greylistMs
+    if (deferral && (isGreylisted || fault === 'deferred')) return deferredWith(deferral, serverOf(monitor))
+    return failureAt(fault, serverOf(monitor))
+  }
+
+  /** Servers remember a missing name for a part of the longest usual time. */
+  #seemsMissing(probeId: string): boolean {
+    const { nowMs } = this.#events
+    return this.causes.some(
+      ({ probes, ownFault, fromMs, toMs }) =>
+        ownFault === 'return_zone' &&
+        probes.some(({ id }) => id === probeId) &&
+        fromMs <= nowMs &&
+        nowMs < toMs + (toMs % (dnsCacheMs / 2)),
+    )
   }
 
   /** A probe with a relay sends its self-checks to itself. */
@@ -209,7 +256,7 @@ export class SharedNetwork implements PeerNetwork {
   #takesMail(probeId: string): boolean {
     const { provider } = this.#probeOf(probeId)
     return provider === null
-      ? !this.has(probeId, 'uplink')
+      ? !this.has(probeId, 'uplink', 'inbox')
       : !this.#active().some((cause) => cause.provider === provider)
   }
 

@@ -1,6 +1,7 @@
 /** One run per seed: years of a fleet's causes, each in a fresh world, checked by the simulator's oracle. */
 
 import { minuteMs } from '../../../common/durations.ts'
+import type { Notification } from '../notifications.ts'
 import { type Account, evaluateHistory, independentCount } from '../oracle.ts'
 import { Random } from '../random.ts'
 import type { Trouble } from '../setting.ts'
@@ -39,11 +40,15 @@ export function simulateShared({ seed, years, quick, log }: SharedOptions): Shar
     for (const row of world.monitors) {
       const { outages, violations } = accountFor(row, world, fleet, causes)
       report.outages.push(...outages)
+      // Whatever keeps an outage from being confirmed, the operator must hear of it in time.
+      const isTold = outages.every(
+        ({ must }) => must === null || row.pages.some(({ atMs }) => atMs <= must.fromMs + must.boundMs),
+      )
       for (const { kind, what } of [...violations, ...notMoved(row, world, fleet, causes)])
         report.violations.push({
           kind,
           what: `${row.monitor.id}: ${what}, ${about}`,
-          excuse: excuseFor(kind, row.monitor, world, fleet),
+          excuse: excuseFor(kind, row.monitor, world, fleet, isTold),
         })
     }
   }
@@ -56,23 +61,42 @@ function accountFor(
   { probes }: Fleet,
   causes: readonly Cause[],
 ): Account {
+  const outage = causes.find(({ monitors }) => monitors.includes(row.monitor))
+  const fault = outage?.fault === 'deferred' ? 'deferred' : 'dropped'
+  // A bounce comes back through a relay, and an MX that turns mail away tells a probe that can ask it.
+  const isBounced = ['refused', 'blocked', 'bounced', 'no_name'].includes(outage?.fault ?? '')
+  const isAtMx = ['full', 'dropped', 'closed', 'no_dns'].includes(outage?.fault ?? '')
+  const hidden = probes.filter(({ provider, hasPort25 }) => provider && !isBounced && !(isAtMx && hasPort25))
   const troubles = causes.flatMap(({ fromMs, toMs, monitors, probes: hit }): Trouble[] => [
     ...(monitors.includes(row.monitor)
-      ? [{ kind: 'mail', fault: 'dropped', regions: null, fromMs, toMs } as const]
+      ? [{ kind: 'mail', fault, regions: null, fromMs, toMs } as const]
       : []),
     ...hit.map(({ id }) => ({ kind: 'uplink', probe: id, fromMs, toMs }) as const),
   ])
   return evaluateHistory({
-    setting: { rules: row.monitor.rules, probes, greylistMs: null },
+    setting: {
+      rules: row.monitor.rules,
+      probes,
+      greylistMs: null,
+      hidden: hidden.map(({ id }) => id),
+      ...(outage?.deferral && { deferral: outage.deferral }),
+    },
     troubles,
-    // If the only probe is rejected and there is no spare to ask, the alert is MAYBE DOWN.
-    pages: row.pages.map((page) =>
-      row.monitor.rules.quorum === 1 && page.maybeDown?.votes.every(({ outcome }) => outcome === 'blocked')
-        ? { ...page, ...page.maybeDown, kind: 'down' }
-        : page,
-    ),
+    pages: row.monitor.rules.quorum === 1 ? withLoneRejections(row.pages) : row.pages,
     watches: world.watches.get(row) ?? [],
     failedMails: new Set(),
+  })
+}
+
+/** If the only probe is rejected and no spare can vote yet, the alert is MAYBE DOWN. A DOWN may update it. */
+function withLoneRejections(pages: readonly Notification[]): Notification[] {
+  const isLone = (page?: Notification) => page?.maybeDown?.votes.every(({ outcome }) => outcome === 'blocked')
+  const updates = (index: number) =>
+    isLone(pages[index - 1]) && pages[index - 1]?.resolvedMs === pages[index]?.atMs
+  return pages.flatMap((page, index): Notification[] => {
+    if (updates(index)) return []
+    const { resolvedMs } = (updates(index + 1) && pages[index + 1]) || page
+    return [isLone(page) ? { ...page, ...page.maybeDown, resolvedMs, kind: 'down' } : page]
   })
 }
 

@@ -51,6 +51,7 @@ export class SharedWorld {
           mail: network,
           references: fleet.hasReference ? [{ address: 'echo@reference.example' }] : [],
           uplinkWorks: (id) => !network.has(id, 'uplink', 'account'),
+          inboxWorks: (id) => !network.has(id, 'inbox'),
           onArrival: (id) => network.mailArrived(id),
           onRecord: () => events.after(100, () => this.#report(linked)),
         }),

@@ -208,8 +208,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'retest-not-waited-for',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)',
-    replace: 'const awaitsRetest = nowMs < round.since_ms && isRetestAwaited(votes, round)',
+    find: '(nowMs < deadlineMs && isRetestAwaited(votes, round)',
+    replace: '(nowMs < round.since_ms && isRetestAwaited(votes, round)',
     why: "A quorum of the others does not replace the first location's re-test.",
     caughtBy: { file: transcripts, test: 'retest > a quorum of the others does not stand in for it' },
   },
@@ -235,7 +235,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'deadline-never-reached',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'const unconfirmed = (nowMs >= deadlineMs || isFinal) &&',
+    find: 'const unconfirmed = (isOverdue || isFinal) &&',
     replace: 'const unconfirmed = isFinal &&',
     why: 'A confirmation with missing votes ends at its deadline, and the operator is alerted.',
     caughtBy: {

@@ -108,8 +108,8 @@ export const selfCheckMutants: Mutant[] = [
   {
     name: 'intercepted-port-believed',
     file: `${folder}/table.ts`,
-    find: 'failsAlike(failure) ? suspectStepOf(failure) : undefined',
-    replace: 'undefined',
+    find: 'const suspect = suspectStepOf(failure)',
+    replace: 'const suspect = suspectStepOf(failure) && undefined',
     why: 'If every mail server refuses a probe, something on its way may be refusing for them.',
     caughtBy: others('a rejection, where another server rejects too'),
   },
@@ -164,7 +164,7 @@ export const selfCheckMutants: Mutant[] = [
   {
     name: 'one-provider-blocks-port-25',
     file: 'coordinator/core/fleet/reachability.ts',
-    find: '(hasOwnInbox(to) || probe.contradicted > 0 ? 0 : 1)',
+    find: '(probe.contradicted > 0 ? 0 : 1)',
     replace: '0',
     why: "A peer's provider and a customer's server may be the same witness.",
     caughtBy: story("the only customer's provider, which has one probe's account, stops taking mail"),

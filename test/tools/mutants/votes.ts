@@ -171,7 +171,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'quick-failure-not-held',
-    file: 'coordinator/core/evaluation/votes.ts',
+    file: 'coordinator/core/evaluation/lasting.ts',
     find: "=== 'seed' ? rules.retest_wait_s : 0",
     replace: "=== 'seed' ? 0 : 0",
     why: 'Confirmations from the first seconds of a failure do not outvote a re-test that passes.',

@@ -27,8 +27,10 @@ test.each<[string, Partial<FleetMember>, string[]]>([
   expect(checksOf([member('eu', { asn: 64500 }), member('us', changes)])).toEqual(expected)
 })
 
-test("in a fleet, a probe with a relay may use its own provider's MX", () => {
-  expect(checksOf([member('eu', relay)])).toEqual([])
+test("a probe with an account may use its own provider's MX, but not its own listener", () => {
+  expect(checksOf([member('eu', relay)])).toEqual(['eu sessions'])
+  expect(checksOf([member('eu', { ...relay, inbox: 'listener' })])).toEqual([])
+  expect(checksOf([member('eu', { inbox: 'mailbox', uses_account: true })])).toEqual(['eu sessions'])
   expect(checksOf([member('eu', relay), member('us', { address: null })])).toEqual(['eu sessions'])
 })
 

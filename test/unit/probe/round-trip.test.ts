@@ -154,6 +154,9 @@ describe('a test with a follow-up', () => {
     detail: { server_words, stage },
   })
 
+  const always = (response: string) =>
+    [1, 31, 91, 211, 331, 361.5].map((atS): Moment => [atS, deferred(response)])
+
   const afterLogin = (response: string): Failure => ({
     ...deferred(response, 'accept'),
     stages: [{ name: 'auth', ms: 1 }],
@@ -187,7 +190,7 @@ describe('a test with a follow-up', () => {
     ],
     [
       'ends early if the sender is deferred, as by a dead milter',
-      [[1, deferred('451 4.7.1 Service unavailable', 'mail')]],
+      [[1, deferred('451 4.7.1 Service unavailable - try again later', 'mail')]],
       ['1:30 follow-up', '3:00 deferred'],
     ],
     [
@@ -196,7 +199,8 @@ describe('a test with a follow-up', () => {
       ['1:30 follow-up', '3:00 deferred'],
     ],
     ['waits after a login if greylisting is named', [[1, afterLogin('450 Greylisted')]], ['10:00 deferred']],
-    ['waits out what may be greylisting', [[1, deferred('451 Try again later')]], ['10:00 deferred']],
+    ['ends once a retry after six minutes is deferred too', always('451 Try again later'), ['6:01 deferred']],
+    ['gives named greylisting its whole timeout', always('450 Greylisted'), ['10:00 deferred']],
     [
       'does not wait for a full disk',
       [[1, deferred('452 4.3.1 Insufficient storage')]],

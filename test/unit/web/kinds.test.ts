@@ -111,7 +111,7 @@ it('names the mailbox in which a message must arrive, and mentions no responder'
 
 test.each([
   [null, 'unless greylisted'],
-  ['smtp.relay.example', 'greylisted mail alerts too'],
+  ['smtp.relay.example', 'a message after 5 min 30 s must fail too'],
 ])('a Quick monitor with the relay %s says: %s', (relay, text) => {
   const verdicts = sampleMonitor().verdicts.map((verdict) => ({ ...verdict, relay }))
   const facts = monitorFacts(sampleMonitor({ follow_up: true, overdue_s: 30, verdicts }), 0)

@@ -31,9 +31,10 @@ function currentStateOf(step: ProbeStep, probe: ProbeOutlook): StepState {
   if (step === 'forward_mailbox' || (step === 'inbox' && has_relay)) return works('control_message')
   if (step === 'mailbox' || step === 'tls') return works('answer')
   if (step === 'resolving' || step === 'port') return works('control_lookup')
-  const isOnlyRelayed = has_relay && step === 'port_25' && Boolean(peers)
+  const isOnlyRelayed = has_relay && step === 'port_25'
   if (other_source !== null && !isOnlyRelayed && (other_source === 'reference' || peers !== 'stopped'))
     return works(other_source)
+  if (peers === 'stopped') return { step, state: 'broken', source: 'peer' }
   return { step, state: 'unknown', source: peers ? 'peer' : 'none' }
 }
 

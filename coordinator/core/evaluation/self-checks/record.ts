@@ -83,6 +83,8 @@ export type ProbeRecord = OtherTests & {
   impaired: readonly ImpairedSpan[]
   /** When mail last arrived while its peers were answering its messages, or 0. */
   peer_message_ms: number
+  /** When it last said that its peers' MX hosts answer, but that its messages to them no longer do. */
+  intercepted_ms?: number
   has_relay?: boolean
   fails_widely?: boolean
 }
@@ -98,6 +100,7 @@ export type ProbeReport = ImpairmentHistory & {
 
 export function probeRecordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
   const { health, health_ms } = report
+  const { port_25, inbox } = health.peer_checks ?? {}
   const timeOf = (agoS: number | null = null) => (agoS === null ? 0 : health_ms - (agoS + 1) * 1000)
   const mailMs = timeOf(health.traffic?.mail_ago_s)
   const missingMs = timeOf(health.return_domain_missing_s)
@@ -109,8 +112,9 @@ export function probeRecordOf(others: OtherTests, report: ProbeReport): ProbeRec
   return {
     ...others,
     impaired: [...impairedSpans(report), ...impairedSpans({ impairments: [], past: [], seen: reported })],
+    ...(port_25 === 'passed' && inbox === 'stopped' && { intercepted_ms: health_ms }),
     has_relay: Boolean(report.relay),
-    peer_message_ms: health.peer_checks?.inbox === 'passed' ? mailMs : 0,
+    peer_message_ms: inbox === 'passed' ? mailMs : 0,
   }
 }
 

@@ -1,5 +1,4 @@
-/** Whether a failure is the customer's or ours, from the states of the steps that it depends on. */
-import { dnsCacheMs } from '../../../../common/limits.ts'
+/** Decides whether a failure is the customer's or ours, from the states of the steps that it depends on. */
 import type { StepSource, StepState } from './steps.ts'
 
 /**
@@ -23,10 +22,8 @@ const faults: readonly StepSource[] = ['impairment', 'contradiction']
 /** How much a failure counts, given the state of the probe's own steps. */
 export function weighFailure(found: readonly StepState[], leeway: Leeway = {}): FailureWeight {
   const { locations_agree, may_repeat, passed_ms } = leeway
-  // A server that still takes mail long after the sender's domain went missing does not check it.
   const steps = found.filter(
-    ({ step, since_ms }) =>
-      !(step === 'sender' && since_ms !== undefined && (passed_ms ?? 0) > since_ms + dnsCacheMs),
+    ({ cleared_from_ms: fromMs }) => fromMs === undefined || (passed_ms ?? 0) <= fromMs,
   )
   if (steps.some(({ state, source }) => state === 'broken' && faults.includes(source))) return 'void'
   const has = (wanted: StepState['state']) =>

@@ -35,6 +35,8 @@ export type StepSource =
   | 'answer'
   | 'reference'
   | 'pass_elsewhere'
+  | 'relayed_pass'
+  | 'dns_cache'
   | 'none'
 
 export type StepFinding = {
@@ -42,8 +44,8 @@ export type StepFinding = {
   source: StepSource
   /** The evidence is from after the test, so it may only show that the probe has been repaired. */
   is_later?: true
-  /** For an impairment: when it was noticed. */
-  since_ms?: number
+  /** For a missing return domain: a pass after this time shows that the server does not mind. */
+  cleared_from_ms?: number
 }
 
 export type StepState = StepFinding & {

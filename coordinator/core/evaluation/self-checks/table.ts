@@ -1,8 +1,9 @@
 /**
- * The state of each step during a failed test. The first source with something to say decides, so their order
- * is the table of docs/internals/self-checks.md. rule.ts draws the conclusion.
+ * Finds the state of each step during a failed test. The first source with something to say decides, so their
+ * order is the table of docs/internals/self-checks.md. rule.ts draws the conclusion.
  */
 import { minuteMs } from '../../../../common/durations.ts'
+import { dnsCacheMs } from '../../../../common/limits.ts'
 import { isPossibleFailure } from '../../../../common/outcomes.ts'
 import {
   certainImpairments,
@@ -29,7 +30,7 @@ import {
   stepsOfFailure,
   wasRelayed,
 } from './steps.ts'
-import { failsAlike } from './witnesses.ts'
+import { failsAlike, referencesFailAlike } from './witnesses.ts'
 
 type Look = (step: ProbeStep, failure: FailedTestContext) => StepFinding | false | undefined
 
@@ -48,8 +49,10 @@ const impairedBy =
         noticed_ms - (unnoticedMs[code] ?? 0) <= test.finished_ms &&
         (until_ms ?? Number.POSITIVE_INFINITY) >= test.started_ms,
     )
-    const since_ms = Math.min(...spans.map(({ noticed_ms }) => noticed_ms))
-    return spans.length > 0 && { state: 'broken', source: 'impairment', since_ms }
+    if (spans.length === 0) return false
+    // A server that still takes mail long after the sender's domain went missing does not check it.
+    const cleared_from_ms = Math.min(...spans.map(({ noticed_ms }) => noticed_ms)) + dnsCacheMs
+    return { state: 'broken', source: 'impairment', ...(step === 'sender' && { cleared_from_ms }) }
   }
 
 /** How long these can have spoiled results before anything shows them. */
@@ -59,6 +62,22 @@ const unnoticedMs: ImpairmentsSeen = { return_domain_missing: 6 * minuteMs, cloc
 const ownDomainMissing: Look = (step, { test }) =>
   test.reason_code === 'own_domain_missing' &&
   stepsBrokenBy.return_domain_missing.includes(step) && { state: 'broken', source: 'impairment' }
+
+/** A server may remember for a while that the return domain was missing. Its first pass ends the doubt. */
+const missingDomainCached: Look = (step, { test, record }) => {
+  const repairsMs = record.impaired.flatMap(({ code, until_ms }) =>
+    code === 'return_domain_missing' && until_ms !== null && until_ms < test.started_ms ? until_ms : [],
+  )
+  const cleared_from_ms = Math.max(...repairsMs)
+  return (
+    step === 'sender' &&
+    test.started_ms <= cleared_from_ms + dnsCacheMs && {
+      state: 'broken',
+      source: 'dns_cache',
+      cleared_from_ms,
+    }
+  )
+}
 
 /** Nothing shows which step is at fault, so the one at which the test failed is marked. */
 const contradictedWidely: Look = (step, { test, record, monitor }) =>
@@ -126,24 +145,29 @@ const serviceAnsweredElsewhere: Look = (step, failure) =>
   tookStepSince(step, greetingsOnPort(failure), failure) &&
   works('pass_elsewhere')
 
-/** Relayed messages do not use port 25. They stand in for it only at a probe that has asked no peer. */
-const ignoresMessages = (step: ProbeStep, { test, record }: FailedTestContext): boolean =>
-  step === 'port_25' && record.has_relay === true && Boolean(test.peer_check)
+/** Relayed messages do not use port 25. */
+const ignoresMessages = (step: ProbeStep, { record }: FailedTestContext): boolean =>
+  step === 'port_25' && record.has_relay === true
 
 const references: Look = (step, failure) =>
   networkSteps.includes(step) && !ignoresMessages(step, failure) && stepByReferences(step, failure)
 
-/** Peers may have stopped themselves, but a later pass may only show that the probe has been repaired. */
+/** Peers may have stopped themselves, so this voids no failure. But a second failure cannot outweigh it. */
 const peersStopped: Look = (step, { test }) =>
-  test.peer_check === 'stopped' && peerSteps.includes(step) && { state: 'unknown', source: 'peer' }
+  test.peer_check === 'stopped' && peerSteps.includes(step) && { state: 'broken', source: 'peer' }
 
 /** Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as an answer. */
-const connectionRefused: Look = (step, { test: { network_ok, peer_check, reason_code } }) =>
+const connectionRefused: Look = (step, { test: { network_ok, reason_code } }) =>
+  step === 'port_25' && network_ok === true && reason_code === 'connection_refused' && works('answer')
+
+/** The server is silent to the probe, but has since taken a message from the probe's relay. */
+const relayGotThrough: Look = (step, { test, record, monitor }) =>
   step === 'port_25' &&
-  network_ok === true &&
-  !peer_check &&
-  reason_code === 'connection_refused' &&
-  works('answer')
+  record.has_relay === true &&
+  record.returns.some((back) => back.domain === monitor.domain && hasStartedSince(test, back)) && {
+    state: 'broken',
+    source: 'relayed_pass',
+  }
 
 const passedElsewhere: Look = (step, failure) => {
   const returns = ignoresMessages(step, failure) ? [] : failure.record.returns
@@ -164,9 +188,11 @@ const looks: readonly Look[] = [
   serviceAnsweredElsewhere,
   impairedBy(impairmentCodes),
   ownDomainMissing,
+  missingDomainCached,
   references,
   peersStopped,
   connectionRefused,
+  relayGotThrough,
   passedElsewhere,
 ]
 
@@ -178,12 +204,15 @@ function findingOf(step: ProbeStep, failure: FailedTestContext): StepFinding {
   return { state: assumedSteps.includes(step) ? 'works' : 'unknown', source: 'none' }
 }
 
-/** The step that would explain it if other servers fail alike. None if something has got through it since. */
+/** The step that would explain it if others fail too. None if something has got through it since. */
 function suspectStepOf(failure: FailedTestContext): ProbeStep | undefined {
   const { test, record, monitor } = failure
   const isForwardLost = monitor.kind === 'forward' && test.outcome === 'timeout'
   if (test.peer_check === 'passed' || wasRelayed(test) || isForwardLost) return undefined
   const port = portStepOf(test, monitor)
+  if (port === 'port_25' && referencesFailAlike(failure)) return port
+  const messagesStopped = port === 'port_25' && (record.intercepted_ms ?? 0) >= test.started_ms
+  if (!messagesStopped && !failsAlike(failure)) return undefined
   const isMessage = (test.port ?? monitor.port) === null
   const hasReturned =
     record.peer_message_ms >= test.started_ms ||
@@ -206,7 +235,7 @@ export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => is
 export function readSteps(failure: FailedTestContext): StepState[] {
   const { test, monitor } = failure
   if (!needsSteps(test)) return []
-  const suspect = failsAlike(failure) ? suspectStepOf(failure) : undefined
+  const suspect = suspectStepOf(failure)
   return stepsOfFailure(test, monitor).map((step): StepState => {
     const found = { step, ...findingOf(step, failure) }
     // With a working uplink, servers that fail together are as likely as a firewall.

@@ -7,6 +7,7 @@ import type { Outcome } from '../../../../common/wire/results.ts'
 import { providerDomains } from '../../monitors/quotas/providers.ts'
 import { mailSystemOf } from '../contradiction.ts'
 import { type FailedTestContext, hasStartedSince, type OtherFailure } from './record.ts'
+import { cameBack, sameMomentMs, selfChecksAround } from './references.ts'
 
 /** The provider behind an MX name, or else the name's parent domain. */
 export const mailSystemOfHost = (domain: string, mx: string | null | undefined): string =>
@@ -59,5 +60,20 @@ export function failsAlike({ test, record, monitor }: FailedTestContext): boolea
   )
   return (
     namesServer(test) && others.length > 0 && others.every(({ outcome }) => isAlike(outcome, test.outcome))
+  )
+}
+
+/** A reference server gave the same kind of error at that time. A later pass shows only a repair. */
+export function referencesFailAlike(failure: FailedTestContext): boolean {
+  const near = selfChecksAround(failure).filter(({ dead }) => !dead)
+  const isOverruled = (atMs: number) =>
+    near.some(
+      ({ outcome, started_uptime_ms }) => cameBack(outcome) && started_uptime_ms <= atMs + sameMomentMs,
+    )
+  return (
+    errorResponses.includes(failure.test.outcome) &&
+    near.some(
+      ({ outcome, started_uptime_ms }) => errorResponses.includes(outcome) && !isOverruled(started_uptime_ms),
+    )
   )
 }

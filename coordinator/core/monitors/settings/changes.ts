@@ -8,6 +8,7 @@ export const changeReasons = [
   'service_level',
   'reply_times',
   'defaults',
+  'relay',
 ] as const
 export type ChangeReason = (typeof changeReasons)[number]
 
@@ -30,6 +31,7 @@ type Facts = {
   quorum: number
   period_s: number
   slowed_by: object | null
+  relayed?: boolean
 }
 
 /** For a change that nobody made by hand. `defaults`: its locations had not been counted before. */
@@ -39,5 +41,6 @@ export function reasonOf(before: Facts, after: Facts): ChangeReason {
   if (!hasOtherLocations && before.period_s !== after.period_s && (before.slowed_by ?? after.slowed_by))
     return 'sending_limit'
   if (before.locations === 0 && after.locations > 0) return 'defaults'
+  if (before.relayed !== after.relayed) return 'relay'
   return before.locations === after.locations ? 'service_level' : 'locations'
 }

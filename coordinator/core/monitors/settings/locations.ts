@@ -4,6 +4,7 @@
  * A new monitor counts every probe that is set up to run it. Later probes count once they have passed it. The
  * number falls only when a person retires a probe or takes it out of service.
  */
+import { usesRelay } from '../../../../common/monitor-types/peer-steps.ts'
 import { type FailureDomain, independentCount } from '../../evaluation/failure-domain.ts'
 import { canRun, type Fitness, type Test } from '../../fleet/can-run.ts'
 import type { Trials } from '../../fleet/trial-states.ts'
@@ -47,3 +48,7 @@ export function countLocations(monitor: LocatedMonitor, probes: readonly KnownPr
     locations: probes.some(({ enrolled }) => enrolled) || !is_new ? Math.max(1, locations) : 0,
   }
 }
+
+/** Whether all these probes would send the monitor's messages through a relay, which makes an alert later. */
+export const areRelayed = (test: Test, probes: readonly Pick<FailureDomain, 'relay'>[]): boolean =>
+  probes.length > 0 && probes.every(({ relay }) => usesRelay(test, Boolean(relay)))

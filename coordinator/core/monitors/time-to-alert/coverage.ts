@@ -7,6 +7,7 @@ import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../../fleet/
 import type { ChannelKind } from '../../notifications/channels.ts'
 import type { SettingWarning } from '../setting-warnings.ts'
 import { deriveSettings, type Level, presetOf } from '../settings/derive.ts'
+import { areRelayed } from '../settings/locations.ts'
 import type { Preset, Wish } from '../settings/wish.ts'
 import type { Timing } from './detection-bound.ts'
 import { contractS, type Reach } from './time-to-alert.ts'
@@ -66,8 +67,9 @@ export function coverageOf(
   const holders = is_paused ? [] : holdersOf(monitor, probes)
   const working = holders.filter(({ healthy }) => healthy)
   const reach = policies[0]?.steps ?? null
-  const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
-  const quick = withQuick(monitor, reach)
+  const relayed = areRelayed(monitor, holders)
+  const detection_bound_s = contractS({ ...monitor, relayed, overdue_s: follow_up ? overdue_s : null }, reach)
+  const quick = withQuick({ ...monitor, relayed }, reach)
   const used = new Set(policies.flatMap(({ steps }) => steps.flatMap(channelsOf)))
   return {
     id,
@@ -102,13 +104,13 @@ function holdersOf(monitor: SavedMonitor, probes: readonly ProbeCandidate[]): Pr
 }
 
 function withQuick(monitor: SavedMonitor, reach: Reach): Coverage['quick'] {
-  const { wish, level, is_slowed, period_s, overdue_s } = monitor
+  const { wish, level, is_slowed, period_s, overdue_s, relayed = false } = monitor
   if (wish.preset ?? level.preset) return null
   const quick = deriveSettings(
     { ...wish, preset: 'quick' },
     { ...monitor, allowed_period_s: is_slowed ? period_s : 0 },
   )
-  return quick.follow_up ? { detection_bound_s: contractS({ ...quick, overdue_s }, reach) } : null
+  return quick.follow_up ? { detection_bound_s: contractS({ ...quick, relayed, overdue_s }, reach) } : null
 }
 
 const channelsOf = ({ has_phone, channels = [] }: NonNullable<Reach>[number]): readonly ChannelKind[] =>

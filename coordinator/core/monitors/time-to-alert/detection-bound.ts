@@ -1,26 +1,31 @@
 /**
- * The maximum time from the start of an outage until the gateway accepts the SMS:
+ * Computes the maximum time from the start of an outage until the gateway accepts the SMS:
  *
  *   D = g + T + x + budget
  *
  * g is the largest gap between the test starts of the active locations, T the timeout, and x the time to
  * confirm. With follow-up tests, T is the short timeout and x the time until the other locations are asked. A
  * hard failure is reported at once but must last for `hard_confirm_s`, which replaces T + x if it is longer.
+ * So does the wait for a new message, if all tests go through relays (core/evaluation/lasting.ts).
  *
  * The contractual maximum applies while all assigned locations are healthy. If some are offline it is larger,
  * or there is none if the others make no quorum. A mass outage can add three minutes (mass-outage-hold.ts).
  */
 
-import { followUpTimes } from '../../../../common/follow-up.ts'
+import { followUpTimes, relayWaitS } from '../../../../common/follow-up.ts'
 import type { MonitorRules } from '../../evaluation/evidence.ts'
 import { type FailureDomain, independentLocations } from '../../evaluation/failure-domain.ts'
+import { retriedMsMin } from '../../evaluation/greylisting.ts'
 import type { Verdict } from '../../evaluation/verdict.ts'
 import { effectiveMode } from '../../evaluation/votes.ts'
 import { phaseMs } from '../../fleet/placement.ts'
 import { mayConfirmBySchedule } from '../quotas/budget.ts'
 
 /** `overdue_s` is set only if all of the monitor's probes can send follow-up tests. */
-export type Timing = Omit<MonitorRules, 'open_period_s'>
+export type Timing = Omit<MonitorRules, 'open_period_s'> & {
+  /** All its locations send through a relay. */
+  relayed?: boolean
+}
 
 /**
  * Seconds for a test to start (3), evaluation (2), gateway and failover (20), and a busy machine (5). If a
@@ -56,7 +61,17 @@ export function boundS(timing: Timing, active: readonly ActiveLocation[]): numbe
     followUp === null
       ? timing.timeout_s + confirmationS(timing, quorumWaitS)
       : followUp.timeoutS + Math.min(followUp.overdueS, timing.slow_s, quorumWaitS)
-  return largestGapS(timing, sorted) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
+  const lastedS = Math.max(confirmed, timing.hard_confirm_s, timing.relayed ? behindRelayS(timing) : 0)
+  return largestGapS(timing, sorted) + lastedS + detectionBudgetS
+}
+
+/** Until a message that was sent after the usual greylisting delay has gone unanswered too. */
+function behindRelayS(timing: Timing): number {
+  const followUp = followUpTimes(timing)
+  if ((followUp?.timeoutS ?? timing.timeout_s) * 1000 >= retriedMsMin) return 0
+  // A budget may leave that message to the schedule.
+  const scheduleS = timing.daily_budget ? timing.period_s : 0
+  return relayWaitS(followUp) + scheduleS + (followUp?.waitS ?? timing.timeout_s)
 }
 
 /** The part of the maximum that passes before the first test of an outage starts. */

@@ -73,7 +73,10 @@ export function timeToAlert(
     ['counts', 'if_repeated'].includes(weightOf(location)) ? location : { ...location, lost: true },
   )
   const needsRetest = assumed.some((location) => weightOf(location) === 'if_repeated')
-  const provenBoundS = boundS(needsRetest ? { ...monitor, mode: 'seed' } : monitor, activeLocations(counting))
+  const isDirect = (one: TimedLocation) =>
+    activeLocations([one]).length > 0 && !one.steps.some(({ step }) => step === 'relay')
+  const current = { ...monitor, relayed: !counting.some(isDirect) }
+  const provenBoundS = boundS(needsRetest ? { ...current, mode: 'seed' } : current, activeLocations(counting))
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
     policy: reach === null,

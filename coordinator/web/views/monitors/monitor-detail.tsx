@@ -17,7 +17,7 @@ import { useRunningTests } from '../../state/monitor-tests.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { incidentsOf } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { monitorFacts, relayCaution } from '../../text/configuration.ts'
+import { monitorFacts } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
 import { fewerLocationsMark } from '../../text/locations.ts'
 import { moment } from '../../text/time.ts'
@@ -106,7 +106,6 @@ function TestsTab({ monitor }: { monitor: Monitor }) {
 
 function AlertsTab({ monitor }: { monitor: Monitor }) {
   const { mayAct } = useSession()
-  const caution = relayCaution(monitor)
   return (
     <>
       <EscalationPanel monitor={monitor} />
@@ -118,7 +117,6 @@ function AlertsTab({ monitor }: { monitor: Monitor }) {
           <p>
             {timeToAlertSentence(monitor)}
             {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
-            {caution !== null && <span class="fact-note">{caution}</span>}
           </p>
           <QuickOffer monitor={monitor} />
         </Panel>

@@ -14,6 +14,7 @@ const reasons: Record<ChangeReason, string> = {
   sending_limit: 'its share of a sending limit changed',
   service_level: 'its service level changed',
   reply_times: 'its usual reply time changed',
+  relay: 'its probes began or ceased to use a relay',
   defaults: 'its settings were derived anew',
 }
 

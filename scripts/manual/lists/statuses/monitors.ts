@@ -6,7 +6,7 @@ const meanings: Record<DisplayStatus, string> = {
   down: 'An outage is confirmed, and an alert goes out.',
   unconfirmed: `No probe can test the monitor, its failures lack a quorum, or its evaluation keeps failing.
     The operator is alerted, and [later the customer](../alerts/timing.md#unconfirmed-outages).`,
-  suspected: 'A test has failed, and the failure is being confirmed.',
+  suspected: 'A test has failed and the failure is being confirmed, or the server defers the tests.',
   partial: `Some locations fail and others pass. After an hour, you get a
     [warning](warnings.md#location_failing).`,
   slow: 'Tests pass, but a quorum of locations exceeds the latency threshold.',
