@@ -8,7 +8,7 @@ import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incid
 import type { PathStep, Tested } from '../../coordinator/core/incidents/steps.ts'
 import type { Status } from '../../probe/cli/diagnose.ts'
 import type { Delivery } from '../../probe/cli/send-test/deliver.ts'
-import { rejectionTopicOf } from '../../probe/runner/refusal.ts'
+import { isVagueDeferral, rejectionTopicOf } from '../../probe/runner/refusal.ts'
 import type { Topic } from '../../probe/runner/refusal-rules.ts'
 
 export type Diagnosis = Omit<ShownDiagnosis, 'source'>
@@ -51,6 +51,11 @@ export function diagnoseFailure(
     })
   if (outcome === 'deferred' && namesGreylisting(facts.response ?? ''))
     return instead('UNKNOWN', { advice: 'The server greylists this machine. Try again in five minutes.' })
+  if (isVagueDeferral({ outcome, detail }) && detail.direction !== 'outgoing')
+    return instead('UNKNOWN', {
+      advice:
+        "Try again in six minutes. Greylisting is over by then, so otherwise check the server's filters.",
+    })
   if (cause.place === 'our_side')
     return instead('UNKNOWN', {
       reason: detail.reason ?? diagnosis.reason,

@@ -1,9 +1,11 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
+
 import { warnFromMs } from '../../common/certificate-warning.ts'
 import { calendarDay } from '../../common/durations.ts'
 import type { LimitExcess, Outcome } from '../../common/wire/results.ts'
 import { exceededLimits, type Limits } from '../checks/limits.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
+import { isVagueDeferral } from '../runner/refusal.ts'
 import type { BothResults } from './both-certificates.ts'
 
 export type Status = 'OK' | 'WARNING' | 'CRITICAL' | 'UNKNOWN'
@@ -21,8 +23,9 @@ export const formatMs = (ms: number): string =>
 
 export function diagnose(service: Service, result: BothResults, context: DiagnosisContext): Diagnosis {
   if (result.outcome !== 'ok') {
-    // These two outcomes are caused by this machine and say nothing about the service.
-    const status = ['blocked', 'not_run'].includes(result.outcome) ? 'UNKNOWN' : 'CRITICAL'
+    // These may be caused by this machine, and so say nothing about the service.
+    const mayBeOurs = ['blocked', 'not_run'].includes(result.outcome) || isVagueDeferral(result)
+    const status = mayBeOurs ? 'UNKNOWN' : 'CRITICAL'
     return { status, diagnosis: [describeFailure(service, result), ...advice(service, result)].join(' ') }
   }
   const problems = [

@@ -10,6 +10,7 @@ import { responseCharsMax } from '../../common/limits.ts'
 import { isBlockedForward } from '../../common/mail/blocked-forward.ts'
 import { findStatus } from '../../common/mail/bounce-text.ts'
 import { anyOf } from '../../common/patterns.ts'
+import type { TestResult } from '../../common/wire/results.ts'
 import { type Rule, rules, type Topic } from './refusal-rules.ts'
 
 /** A response may name only the blocklist that lists our address. */
@@ -44,6 +45,10 @@ export const isAboutProbe = (status: string | undefined, response: string): bool
 /** Whether a response that `isAboutProbe` names the probe's address, domain or behavior. */
 export const namesProbe = (status: string | undefined, response: string): boolean =>
   isAboutProbe(status, response) && ruleFor(status, response)?.isVague !== true
+
+/** A deferral by policy that names no reason. A command that tests once cannot wait to see whose it is. */
+export const isVagueDeferral = ({ outcome, detail }: Pick<TestResult, 'outcome' | 'detail'>): boolean =>
+  outcome === 'deferred' && detail.stage !== 'auth' && isAboutProbe(undefined, detail.server_words ?? '')
 
 /** What the rejection is about, or undefined if its wording does not show that. */
 export const rejectionTopicOf = (status: string | undefined, response: string): Topic | undefined =>

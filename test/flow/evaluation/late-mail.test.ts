@@ -129,6 +129,24 @@ test.each([
   expect((await monitor.state()).decision).toBe(status)
 })
 
+test.each([
+  ['stopped', 'unconfirmed'],
+  ['unanswered', 'down'],
+] as const)(
+  'with the peer check %s, a lost message and its follow-up are %s at once',
+  async (peer_check, kind) => {
+    const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: { follow_up: true } })
+    monitor.context.settings = testSettings({ references: [] })
+    await api.admin`update probes set connected_at = now() - interval '1 day'`
+    const detail = { short_timeout_s: 180, peer_check }
+    await monitor.report('eu', [{ outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail }], {
+      controls: [],
+    })
+    await monitor.evaluate()
+    expect(await monitor.incidents()).toMatchObject([{ kind }])
+  },
+)
+
 test("a sole probe's silent port 25 is no outage if relayed mail has since reached that domain", async () => {
   const mail = await passed()
   const target = { host: 'mx.customer.example', port: 25, tls: 'none' } as const

@@ -100,6 +100,8 @@ describe('an attempt to send', () => {
       true,
     ],
     ['greylisting', rcpt('450 4.2.0 Greylisted, come back later'), 'deferred', false],
+    ['a filter without its scanner', rcpt('451 4.7.1 Cannot validate the message now'), 'deferred', false],
+    ['a bare request to come back', rcpt('451 Try again later'), 'deferred', false],
     ['a poor reputation for now', rcpt('421 4.7.0 low reputation of the sending IP'), 'blocked', false],
     ['a greeting of 554', [{ say: '554 5.3.2 no service here' }], 'refused', true],
     ['a greeting of 421', [{ say: '421 4.3.2 shutting down' }], 'deferred', false],

@@ -7,6 +7,7 @@ import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { followUpMutants } from './follow-ups.ts'
 import { healthyServerMutants } from './healthy-servers.ts'
+import { lateMailMutants } from './late-mail.ts'
 import { legsMutants } from './legs.ts'
 import { mailLossMutants } from './mail-loss.ts'
 import type { Mutant } from './mutant.ts'
@@ -45,4 +46,5 @@ export const mutants: Mutant[] = [
   ...remainingLocationMutants,
   ...followUpMutants,
   ...healthyServerMutants,
+  ...lateMailMutants,
 ]

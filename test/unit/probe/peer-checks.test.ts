@@ -165,3 +165,18 @@ test('when the usual peer falls silent, an account is asked before a test depend
   }
   expect(rounds.latest()).toBe('passed')
 })
+
+test('a lost message is followed by a session, which shows the coordinator a closed inbox', () => {
+  const runtime = new FakeRuntime()
+  let response: 'answered' | 'silent' = 'answered'
+  const ask: AskPeer = (_peer, _need, done) => done(response)
+  const checker = new PeerChecker({ runtime, openSession: ask, exchangeMessages: ask, inbox: 'listener' })
+  checker.setPeers([peer('us')])
+  runtime.advance(60_000)
+  response = 'silent'
+  const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
+  const { state } = beginRoundTrip({ ...roundTripRulesOf(order), peerSteps: ['inbox'] }, instantNow(runtime))
+  checker.selfCheckDue({ order, state }, runtime.monotonicMs())
+  runtime.advance(1000)
+  expect(checker.latest()).toEqual({ port_25: 'stopped', inbox: 'stopped' })
+})

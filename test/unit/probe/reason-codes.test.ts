@@ -1,9 +1,11 @@
 /** A probe says in codes what the coordinator decides by. */
+
 import { expect, test } from 'vitest'
 import { DialogueFailure, socketReason } from '../../../common/dialogue/failure.ts'
 import { ResultDetail } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { failureOf } from '../../../probe/runner/failed-attempt.ts'
+import { isVagueDeferral } from '../../../probe/runner/refusal.ts'
 
 test.each([
   ['ECONNREFUSED', 'connection_refused'],
@@ -20,4 +22,26 @@ test.each([
 test('a code from a later version is accepted', () => {
   const detail = { reason_code: 'from_the_future' }
   expect(checker(ResultDetail, 'RESULT_MALFORMED')(detail)).toEqual(detail)
+})
+
+const responding = (code: number, enhanced: string, text: string) =>
+  failureOf(
+    new DialogueFailure(code < 500 ? 'temporary' : 'permanent', 'rcpt', 'Lorem ipsum.', {
+      reply: { code, enhanced, text },
+    }),
+  )
+
+test.each([
+  ['Message rejected', 'names_no_sender'],
+  ['Client host blocked using list.example', undefined],
+])('the rejection "%s" has the code %s', (text, code) => {
+  const { outcome, detail } = responding(554, '5.7.1', text)
+  expect([outcome, detail.reason_code]).toEqual(['blocked', code])
+})
+
+test.each([
+  ['4.7.1', 'Try again later', true],
+  ['4.3.1', 'Insufficient system storage', false],
+])('whether a one-off command leaves the deferral %s %s open is %s', (status, text, isOpen) => {
+  expect(isVagueDeferral(responding(451, status, text))).toBe(isOpen)
 })
