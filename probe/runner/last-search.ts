@@ -1,4 +1,4 @@
-/** A test that waits for mail in an IMAP mailbox times out only after that has been searched. Pure. */
+/** Holds a timeout until the IMAP mailbox has been searched a last time. Pure. */
 
 import { forwardMailboxStage } from '../../common/outcomes.ts'
 import type { Uncounted } from '../../common/reason-codes.ts'

@@ -1,4 +1,7 @@
-/** What still counts at the deadline of a round trip (round-trip.ts), and how the test ends then. Pure. */
+/**
+ * Decides what still counts at the deadline of a round trip (round-trip.ts), and how the test ends then.
+ * Pure.
+ */
 
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { searchFirst, uncountedDetail, withLateFind } from './last-search.ts'

@@ -1,4 +1,4 @@
-/** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
+/** Ends a round trip (round-trip.ts). A failure that may be the probe's own is held before it is reported. */
 
 import { isFailure } from '../../common/outcomes.ts'
 import { shortDeadlineOf } from '../schedule/follow-up.ts'

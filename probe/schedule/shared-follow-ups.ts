@@ -1,6 +1,7 @@
 /**
- * When the queue of a server with thousands of domains is stuck, their follow-ups would double the backlog
- * that it returns to. While it answers nothing, one follow-up stands in for those that are due with it.
+ * Shares follow-ups among the monitors of a stuck server. When the queue of a server with thousands of
+ * domains is stuck, their follow-ups would double the backlog that it returns to. While it answers nothing,
+ * one follow-up stands in for those that are due with it.
  */
 
 /** This many overdue messages without a later reply are a fault of the server, and not of their domains. */

@@ -1,6 +1,7 @@
 /**
- * A follow-up is spent once its first test has failed. While its server is unreachable it goes on trying, and
- * so may notice the recovery first. But thousands of them would all connect as the server returns.
+ * Limits how many follow-ups keep trying an unreachable server. A follow-up is spent once its first test has
+ * failed. While its server is unreachable it goes on trying, and so may notice the recovery first. But
+ * thousands of them would all connect as the server returns.
  */
 
 export const retryingPerServerMax = 10

@@ -1,7 +1,8 @@
 /**
- * The rounds of a confirmation. The first failing test starts the first round. Each location that passed and
- * then begins to fail starts another, in which only later tests vote. Otherwise, while an older problem at
- * one location is being confirmed, passes from before a new outage would count against that outage.
+ * Opens the rounds of a confirmation. The first failing test starts the first round. Each location that
+ * passed and then begins to fail starts another, in which only later tests vote. Otherwise, while an older
+ * problem at one location is being confirmed, passes from before a new outage would count against that
+ * outage.
  */
 
 import { mayConfirmBySchedule } from '../monitors/quotas/budget.ts'

@@ -1,6 +1,6 @@
 /**
- * Early confirmation, in mode `hedged` and with follow-up tests: when a message is overdue, the other
- * locations are asked to test, so that their votes arrive early.
+ * Asks the other locations to test when a message is overdue, so that their votes arrive early. It applies in
+ * mode `hedged` and with follow-up tests.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'

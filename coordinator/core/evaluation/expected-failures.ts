@@ -1,7 +1,8 @@
 /**
- * Nobody is alerted until the location that failed first has failed its re-test. Until then, the failures of
- * the tests that it caused at other locations decide nothing. They only change what the dashboard shows, so
- * in a backlog they wait for the confirmation's next evaluation, which is at most `probeRecheckMs` away.
+ * Finds the failures that need no evaluation of their own. Nobody is alerted until the location that failed
+ * first has failed its re-test. Until then, the failures of the tests that it caused at other locations
+ * decide nothing. They only change what the dashboard shows, so in a backlog they wait for the confirmation's
+ * next evaluation, which is at most `probeRecheckMs` away.
  */
 import { isFailure } from '../../../common/outcomes.ts'
 import type { TestResult } from '../../../common/wire/results.ts'

@@ -1,6 +1,7 @@
 /**
- * Locations that share a region, a network (ASN), a return domain or a relay can fail together for reasons
- * unrelated to the customer, so they count as one independent location.
+ * Groups probes into independent locations. Locations that share a region, a network (ASN), a return domain
+ * or a relay can fail together for reasons unrelated to the customer, so they count as one independent
+ * location.
  */
 
 export type FailureDomain = {

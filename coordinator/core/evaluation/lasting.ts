@@ -13,7 +13,7 @@ import { type CastVote, effectiveMode, failingRun, roundingMs } from './votes.ts
 /** A service check fails at once with these outcomes, whereas a test message is retried until its timeout. */
 const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 'deferred', 'over_limit'])
 
-/** Without this hold, confirmations from the first seconds would outvote a re-test that passes. */
+/** How long an immediate failure must last. Confirmations would otherwise outvote a re-test that passes. */
 function hardFailureHoldMs(test: TestFact, rules: MonitorRules): number {
   const isHard = isHardFailure(test.outcome)
   if (!isHard && !quickFailures.has(test.outcome)) return 0

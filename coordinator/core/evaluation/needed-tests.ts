@@ -1,4 +1,4 @@
-/** How far back an evaluation can look, so that no more tests are read than its rules use. */
+/** Finds how far back an evaluation can look, so that no more tests are read than its rules use. */
 import { isSteadilyUp } from './evaluate.ts'
 import type { MonitorRules, MonitorState } from './evidence.ts'
 

@@ -1,7 +1,7 @@
 /**
- * Outages that ended before their results arrived, because no coordinator was running or the probes were cut
- * off. The queued results show that a quorum failed and that tests pass again. Such an outage is opened and
- * resolved in one commit, with one notification.
+ * Finds outages that ended before their results arrived, because no coordinator was running or the probes
+ * were cut off. The queued results show that a quorum failed and that tests pass again. Such an outage is
+ * opened and resolved in one commit, with one notification.
  */
 
 import { dayMs, hourMs } from '../../../common/durations.ts'

@@ -1,4 +1,4 @@
-/** Which locations still test a monitor: they are online, and have a recent result that counts. */
+/** Decides which locations still test a monitor: they are online, and have a recent result that counts. */
 
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
 import { forwardMailboxStage, isRelayStage, ownNetworkStage } from '../../../common/outcomes.ts'

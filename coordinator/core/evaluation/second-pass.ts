@@ -1,4 +1,4 @@
-/** Where no other location can confirm a recovery, a second pass at the same one does. */
+/** Asks for a second pass at the same location where no other can confirm a recovery. */
 import type { EvaluationEffect, MonitorRules, OpenIncident } from './evidence.ts'
 import { isPass } from './verdict.ts'
 import { type CastVote, tallyVotes, testsSince } from './votes.ts'

@@ -1,6 +1,6 @@
 /**
- * Probes from the pool that vote in one confirmation: in place of an offline location whose vote is missing,
- * or as a spare when the only location is rejected, or deferred without a reason.
+ * Chooses probes from the pool to vote in one confirmation: in place of an offline location whose vote is
+ * missing, or as a spare when the only location is rejected, or deferred without a reason.
  */
 import type { Confirmation, EvaluationEffect, Evidence, Moment, VotingLocation } from './evidence.ts'
 import { shareFailureDomain } from './failure-domain.ts'

@@ -1,4 +1,4 @@
-/** The table for a probe as it is now: what table.ts would find if a test failed at this moment. */
+/** Fills in the table for a probe as it is now: what table.ts would find if a test failed at this moment. */
 import type { TestPlan } from '../../../../common/wire/assignment.ts'
 import type { PeerChecks } from '../../../../common/wire/peers.ts'
 import { certainImpairments, type Impairment } from '../../fleet/impairments.ts'

@@ -1,4 +1,4 @@
-/** What round trips to reference servers show about a step. Unlike a peer, they can blame the probe. */
+/** Reads what round trips to reference servers show about a step. Unlike a peer, they can blame the probe. */
 import { selfCheckIntervalMsMin } from '../../../../common/limits.ts'
 import type { Outcome } from '../../../../common/wire/results.ts'
 import type { Span } from '../../time/spans.ts'

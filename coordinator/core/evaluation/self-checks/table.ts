@@ -58,12 +58,12 @@ const impairedBy =
 /** How long these can have spoiled results before anything shows them. */
 const unnoticedMs: ImpairmentsSeen = { return_domain_missing: 6 * minuteMs, clock_wrong: minuteMs }
 
-/** The probe says so in the result, because no coordinator may be running to notice it. */
+/** Reads a missing return domain from the result, because no coordinator may be running to notice it. */
 const ownDomainMissing: Look = (step, { test }) =>
   test.reason_code === 'own_domain_missing' &&
   stepsBrokenBy.return_domain_missing.includes(step) && { state: 'broken', source: 'impairment' }
 
-/** A server may remember for a while that the return domain was missing. Its first pass ends the doubt. */
+/** Doubts the sender after its domain's repair, until a pass. Servers remember a missing name for a while. */
 const missingDomainCached: Look = (step, { test, record }) => {
   const repairsMs = record.impaired.flatMap(({ code, until_ms }) =>
     code === 'return_domain_missing' && until_ms !== null && until_ms < test.started_ms ? until_ms : [],
@@ -79,7 +79,7 @@ const missingDomainCached: Look = (step, { test, record }) => {
   )
 }
 
-/** Nothing shows which step is at fault, so the one at which the test failed is marked. */
+/** Marks the step at which the test failed, because nothing shows which is at fault. */
 const contradictedWidely: Look = (step, { test, record, monitor }) =>
   record.fails_widely === true &&
   step === stepsOfFailure(test, monitor).at(-1) && { state: 'broken', source: 'contradiction' }
@@ -89,12 +89,12 @@ const peerSteps: readonly ProbeStep[] = ['resolving', 'port_25', 'inbox']
 const peerAnswered: Look = (step, { test }) =>
   test.peer_check === 'passed' && peerSteps.includes(step) && works('peer')
 
-/** The probe reports these failures only after a control message has arrived (probe/runner/held-steps.ts). */
+/** Clears the steps that the probe checks before it reports a failure (probe/runner/held-steps.ts). */
 const controlMessageArrived: Look = (step, { test }) =>
   (step === 'forward_mailbox' || (wasRelayed(test) && (step === 'relay' || step === 'inbox'))) &&
   works('control_message')
 
-/** Providers block port 25 alone, so a working uplink says nothing about it. */
+/** Clears every port but 25, which providers block on its own. */
 const lookupWorked: Look = (step, { test }) =>
   test.network_ok === true && (step === 'resolving' || step === 'port') && works('control_lookup')
 
@@ -104,7 +104,7 @@ const beforeDialogue: readonly (string | null)[] = [null, 'connect', 'banner', '
 const wasSilent = ({ outcome, stage }: OwnTest): boolean =>
   outcome === 'unreachable' && beforeDialogue.includes(stage)
 
-/** An answer proves the steps before it. */
+/** Clears the steps before the server's answer. */
 const serverAnswered: Look = (step, failure) => {
   const { test } = failure
   const hasFoundServer = test.outcome !== 'dns' && (!wasSilent(test) || Boolean(test.mx))
@@ -137,7 +137,7 @@ const tookStepSince = (
 const greetingsOnPort = ({ test, record, monitor }: FailedTestContext) =>
   record.greetings.filter(({ port }) => port === (test.port ?? monitor.port))
 
-/** Reference servers use port 25, so for another port this is the better evidence. */
+/** Clears a service's port if another server answered on it. Reference servers use only port 25. */
 const serviceAnsweredElsewhere: Look = (step, failure) =>
   networkSteps.includes(step) &&
   portStepOf(failure.test, failure.monitor) === 'port' &&
@@ -152,15 +152,15 @@ const ignoresMessages = (step: ProbeStep, { record }: FailedTestContext): boolea
 const references: Look = (step, failure) =>
   networkSteps.includes(step) && !ignoresMessages(step, failure) && stepByReferences(step, failure)
 
-/** Peers may have stopped themselves, so this voids no failure. But a second failure cannot outweigh it. */
+/** Marks the step as broken, but voids no failure, because the peers may have stopped themselves. */
 const peersStopped: Look = (step, { test }) =>
   test.peer_check === 'stopped' && peerSteps.includes(step) && { state: 'broken', source: 'peer' }
 
-/** Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as an answer. */
+/** Takes a refused connection as an answer, because providers block port 25 by dropping packets. */
 const connectionRefused: Look = (step, { test: { network_ok, reason_code } }) =>
   step === 'port_25' && network_ok === true && reason_code === 'connection_refused' && works('answer')
 
-/** The server is silent to the probe, but has since taken a message from the probe's relay. */
+/** Marks port 25 as broken if the silent server has since taken a message from the probe's relay. */
 const relayGotThrough: Look = (step, { test, record, monitor }) =>
   step === 'port_25' &&
   record.has_relay === true &&

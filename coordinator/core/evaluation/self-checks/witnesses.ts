@@ -1,5 +1,5 @@
 /**
- * When a probe's failures at other servers speak against it. One address or one provider counts once,
+ * Decides when a probe's failures at other servers speak against it. One address or one provider counts once,
  * however many domains it serves: otherwise a full disk there would look like a fault of ours.
  */
 import { isWithin } from '../../../../common/domains.ts'
