@@ -15,9 +15,9 @@ export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.
 
 /** A server normally greylists only once it knows the sender. */
 const senderStages = ['mail', 'rcpt', 'data', 'accept']
-/** Before that, a server that puts clients off says so with a policy status (RFC 3463). */
+/** Some do at once. But a status of the mail system (RFC 3463) then says that it takes no mail at all. */
 const openingStages = ['connect', 'banner', 'ehlo']
-const policyStatus = /^4\d\d[ -]4\.7\./
+const systemStatus = /^4\d\d[ -]4\.3\./
 
 /**
  * Whether a deferral gives no reason that we know. Only time tells greylisting from a dead filter then.
@@ -25,7 +25,7 @@ const policyStatus = /^4\d\d[ -]4\.7\./
  */
 export const isUnexplained = (deferral: string, stage: string, isAfterLogin = false): boolean =>
   !isAfterLogin &&
-  (senderStages.includes(stage) || (openingStages.includes(stage) && policyStatus.test(deferral))) &&
+  (senderStages.includes(stage) || (openingStages.includes(stage) && !systemStatus.test(deferral))) &&
   !namesGreylisting(deferral) &&
   !serverError.test(deferral) &&
   !deadMilter.test(deferral)

@@ -38,11 +38,11 @@ export function reachOf({
 /** X.7.X codes usually concern our address, but every login rejection has one (RFC 4954 §6). */
 const securityCode = /\b[45]\.7\.\d{1,3}\b/g
 
-function responseIs(test: typeof isAboutProbe, error: DialogueFailure): boolean {
+function responseIs(test: typeof namesProbe, error: DialogueFailure): boolean {
   if (error.reply === undefined) return false
   return error.stage === 'auth'
     ? test(undefined, responseIn(error).replaceAll(securityCode, ''))
-    : test(error.reply.enhanced, responseIn(error))
+    : test(error.reply.enhanced, responseIn(error), error.attempts.at(-1)?.address)
 }
 
 function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permanent'> {

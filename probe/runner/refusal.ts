@@ -6,10 +6,12 @@
  * with many blocklists.
  */
 
+import { isIP } from 'node:net'
 import { responseCharsMax } from '../../common/limits.ts'
 import { isBlockedForward } from '../../common/mail/blocked-forward.ts'
 import { findStatus } from '../../common/mail/bounce-text.ts'
 import { anyOf } from '../../common/patterns.ts'
+import { scopeOf } from '../../common/smtp/address-policy.ts'
 import type { TestResult } from '../../common/wire/results.ts'
 import { type Rule, rules, type Topic } from './refusal-rules.ts'
 
@@ -43,8 +45,16 @@ export const isAboutProbe = (status: string | undefined, response: string): bool
   !isBlockedForward(response, status) && ruleFor(status, response)?.isAboutUs === true
 
 /** Whether a response that `isAboutProbe` names the probe's address, domain or behavior. */
-export const namesProbe = (status: string | undefined, response: string): boolean =>
-  isAboutProbe(status, response) && ruleFor(status, response)?.isVague !== true
+export const namesProbe = (status: string | undefined, response: string, serverAddress?: string): boolean =>
+  isAboutProbe(status, response) &&
+  (ruleFor(status, response)?.isVague !== true || quotesClient(response, serverAddress))
+
+/** A public address other than the server's is the client's. A filter behind the server has a private one. */
+const quotesClient = (response: string, serverAddress?: string): boolean =>
+  (
+    response.slice(0, responseCharsMax).match(/(\d{1,3}\.){3}\d{1,3}|[\da-f]{1,4}(:[\da-f]{0,4}){2,7}/gi) ??
+    []
+  ).some((address) => isIP(address) !== 0 && address !== serverAddress && scopeOf(address) === 'internet')
 
 /** A deferral by policy that names no reason. A command that tests once cannot wait to see whose it is. */
 export const isVagueDeferral = ({ outcome, detail }: Pick<TestResult, 'outcome' | 'detail'>): boolean =>

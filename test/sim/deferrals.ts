@@ -6,7 +6,7 @@ import type { Random } from './random.ts'
 
 export type Deferral = { stage: string; server_words: string }
 
-const codes = ['451 4.7.1', '451 4.7.0', '450 4.7.1', '450 4.2.0', '451 4.3.2', '421 4.5.0', '451']
+const codes = ['451 4.7.1', '451 4.7.0', '450 4.7.1', '450 4.2.0', '421 4.5.0', '451']
 const sentences = [
   'Cannot validate the message now. Try again later',
   'Try again later',
@@ -18,7 +18,7 @@ const sentences = [
 ]
 
 export const drawDeferral = (random: Random): Deferral => ({
-  stage: random.pick(['mail', 'rcpt', 'data', 'accept']),
+  stage: random.pick(['banner', 'mail', 'rcpt', 'data', 'accept']),
   server_words: `${random.pick(codes)} ${random.pick(sentences)}`,
 })
 

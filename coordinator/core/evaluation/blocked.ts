@@ -67,12 +67,12 @@ function outlastsPass(deferrals: readonly TestFact[], { locations }: Evidence): 
   const untilMs = Math.max(...deferrals.map(({ finished_ms }) => finished_ms))
   if (untilMs - sinceMs < deferralLastsMs) return false
   // A later pass may only show a repair. But a spare is asked only afterwards.
-  return locations.some(({ planned, tests }) =>
-    tests.some(
-      ({ outcome, started_ms }) =>
-        isPass(outcome) && started_ms >= sinceMs && (!planned || started_ms <= untilMs - lastAttemptMs),
-    ),
-  )
+  return locations.some(({ planned, tests }) => {
+    const endMs = planned ? untilMs - lastAttemptMs : untilMs + minuteMs
+    return tests.some(
+      (test) => isPass(test.outcome) && test.started_ms >= sinceMs && test.finished_ms <= endMs,
+    )
+  })
 }
 
 /** Whether the server defers this location while it takes mail from the others, as far as they are known. */

@@ -77,9 +77,11 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
 function deferredUntil({ blocked, settled_all_ms }: MonitorState, moment: Moment): number | null {
   const { rules, evidence, nowMs } = moment
   const endsMs = assignedLocations(evidence).flatMap(({ probe_id, joined_ms, deferred_ms = 0, tests }) => {
-    const startedMs = Math.max(deferred_ms, tests[0]?.outcome === 'deferred' ? tests[0].started_ms : 0)
-    if (startedMs <= settled_all_ms || joined_ms === null || blocked[probe_id]?.passed_elsewhere) return []
-    const lastsMs = startedMs > (tests[0]?.started_ms ?? 0) ? resultWaitMs(rules) : staleAfterMs(rules)
+    const [newest] = tests
+    const hasEnded = newest?.outcome === 'deferred' && newest.started_ms > settled_all_ms
+    const startedMs = Math.max(deferred_ms, hasEnded ? newest.started_ms : 0)
+    if (startedMs === 0 || joined_ms === null || blocked[probe_id]?.passed_elsewhere) return []
+    const lastsMs = startedMs > (newest?.started_ms ?? 0) ? resultWaitMs(rules) : staleAfterMs(rules)
     return firstPassSince(startedMs, evidence) === null && nowMs < startedMs + lastsMs
       ? startedMs + lastsMs
       : []

@@ -55,7 +55,7 @@ export function currentFailureOf(monitor: Failing): CurrentFailure | null {
   const deferral = deferralOf({ ...detail, outcome }, detail.server_words ?? '', target)
   const greylisting = deferral?.maybe_greylisted === true
   const waitS = lateMailWaitMs({ ...newest, ...deferral }, monitor) / 1000
-  const followUp = deferral?.unexplained && followUpTimes(monitor)
+  const followUp = deferral?.unexplained && timeout_s * 1000 > deferralLastsMs && followUpTimes(monitor)
   const mayFail = ({ probe_id, test, clock_offset_ms }: Location) =>
     failures.some((failure) => failure.probe_id === probe_id) ||
     !(test !== null && isPass(test.outcome) && test.started_ms + (clock_offset_ms ?? 0) > since_ms)

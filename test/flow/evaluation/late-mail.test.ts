@@ -65,6 +65,13 @@ test('it is a block if another location passes meanwhile, even where a quorum is
   expect(Object.keys((await monitor.state()).state.blocked)).toHaveLength(2)
 })
 
+test('but not if that location only got through after the repair', async () => {
+  const monitor = await passed(['eu', 'us', 'ap'])
+  await tell(monitor, deferredFor6Minutes(400))
+  await tell(monitor, { outcome: 'slow', agoS: 370, tookS: 365 }, 'us')
+  expect((await monitor.state()).state.blocked).toEqual({})
+})
+
 test('a rejection that names nothing of the probe does not say that the probe is blocked', async () => {
   const monitor = await passed()
   const detail = { server_words: '554 5.7.1 Message rejected', reason_code: 'names_no_sender' } as const

@@ -13,6 +13,7 @@ const deadFilter = {
   stage: 'accept',
   server_words: '451 4.7.1 Cannot validate the message now. Try again later',
 }
+const atOnce = { stage: 'banner', server_words: '421 Try again later' }
 const postgrey = { stage: 'rcpt', server_words: '450 4.2.0 Recipient address rejected: Greylisted' }
 
 type Sends = 'direct' | 'relay' | 'relay and port 25'
@@ -79,7 +80,7 @@ describe.each<[Sends[]]>([
     expect(slowestS).toBeLessThanOrEqual(13 * 60 - 30)
   })
 
-  test.each([postgrey, deadFilter])(
+  test.each([postgrey, deadFilter, atOnce])(
     'greylisting for five minutes alerts nobody: $server_words',
     (deferral) => {
       const delay = { server, greylistMs: 5 * minuteMs }

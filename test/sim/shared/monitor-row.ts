@@ -55,6 +55,7 @@ export class MonitorRow {
   state: MonitorState = initialMonitorState(startMs)
   /** Including those that have ended. */
   seats: Seat[] = []
+  wasBlocked = false
   readonly #around: MonitorSurroundings
   readonly #epochMs: number
   readonly #known: Map<string, Known>
@@ -200,6 +201,7 @@ export class MonitorRow {
     )
     this.state = state
     this.#awaiting = awaiting_proof
+    this.wasBlocked ||= Object.keys(state.blocked).length > 0
     if (state.late === null) this.#lateSinceMs = null
     if (state.decision !== before.decision)
       note(

@@ -13,7 +13,7 @@ import { SharedWorld, warmMs } from './world.ts'
 export type SharedOptions = { seed: bigint; years: number; quick: boolean; log?: (line: string) => void }
 
 export type SharedViolation = {
-  kind: Account['violations'][number]['kind'] | 'stuck' | 'not_moved'
+  kind: Account['violations'][number]['kind'] | 'stuck' | 'not_moved' | 'false_block'
   what: string
   excuse?: Excuse | undefined
 }
@@ -44,7 +44,11 @@ export function simulateShared({ seed, years, quick, log }: SharedOptions): Shar
       const isTold = outages.every(
         ({ must }) => must === null || row.pages.some(({ atMs }) => atMs <= must.fromMs + must.boundMs),
       )
-      for (const { kind, what } of [...violations, ...notMoved(row, world, fleet, causes)])
+      for (const { kind, what } of [
+        ...violations,
+        ...falseBlock(row, causes),
+        ...notMoved(row, world, fleet, causes),
+      ])
         report.violations.push({
           kind,
           what: `${row.monitor.id}: ${what}, ${about}`,
@@ -99,6 +103,11 @@ function withLoneRejections(pages: readonly Notification[]): Notification[] {
     return [isLone(page) ? { ...page, ...page.maybeDown, resolvedMs, kind: 'down' } : page]
   })
 }
+
+const falseBlock = ({ wasBlocked }: MonitorRow, causes: readonly Cause[]) =>
+  wasBlocked && !causes.some(({ fault }) => fault === 'blocked')
+    ? [{ kind: 'false_block' as const, what: 'no server has rejected a probe' }]
+    : []
 
 /** After two tests without a result and a trial, a working monitor has all the locations that there are. */
 function notMoved(row: MonitorRow, world: SharedWorld, { probes }: Fleet, causes: readonly Cause[]) {

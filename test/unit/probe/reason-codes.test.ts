@@ -45,3 +45,12 @@ test.each([
 ])('whether a one-off command leaves the deferral %s %s open is %s', (status, text, isOpen) => {
   expect(isVagueDeferral(responding(451, status, text))).toBe(isOpen)
 })
+
+test.each([
+  ['Busy. Please try again later from [93.184.216.34].', 'blocked'],
+  ['Not now, [2606:2800:220:1::25]', 'blocked'],
+  ['No verdict from 127.0.0.1:3310 at 10:15:00', 'deferred'],
+  ['No verdict from [10.0.0.5]', 'deferred'],
+])('the deferral "%s" is %s', (text, outcome) => {
+  expect(responding(451, '4.7.500', text).outcome).toBe(outcome)
+})
