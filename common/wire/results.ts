@@ -119,7 +119,10 @@ export const ResultDetail = strict({
   direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
   /** Only for slow tests and tests that a user requested. */
   hops: Type.Optional(Hops),
-  /** The test failed after this time, as its follow-up went unanswered too. */
+  /**
+   * The test failed early, after this time: its follow-up went unanswered too, or its deferral lasted. For
+   * the new message behind a relay, the time counts from the first.
+   */
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
   /** The probe has ruled out its own network as the cause of this failure. */
   network_ok: Type.Optional(Type.Boolean()),

@@ -24,7 +24,8 @@ export function endRoundTrip(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, 
     detail: { ...how.detail, attempts: state.attempts },
   })
   const timedOutMs = state.search?.startedMs ?? now.monotonicMs
-  const short_timeout_s = Math.round((timedOutMs - state.startedAt.monotonicMs) / 1000)
+  const sinceMs = state.course.repeats?.sinceMs ?? state.startedAt.monotonicMs
+  const short_timeout_s = Math.round((timedOutMs - sinceMs) / 1000)
   const isShort = isFailure(how.outcome) && timedOutMs >= shortDeadlineOf(state)
   const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
   if (state.mailChanged && state.back === null) return report(state, ending)

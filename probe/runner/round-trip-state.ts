@@ -30,8 +30,8 @@ export type RoundTripRules = {
   searchAfterMs?: number
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
-  /** It repeats a relayed message that went unanswered, and so is a follow-up itself (follow-ups.ts). */
-  repeats?: true
+  /** It follows up a relayed message that has had no reply since this monotonic time (follow-ups.ts). */
+  repeats?: { sinceMs: number }
   /** A failure may need a control look-up (network-failure.ts). */
   checksNetwork?: true
   /** Reference servers can stand in for a look-up that fails. */

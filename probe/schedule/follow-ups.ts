@@ -21,6 +21,8 @@ const inARowMax = 3
 
 /** The coordinator times its request by another clock. */
 const requestMarginS = 15
+/** The wait is reported, and the probe link limits it. */
+const repeatsForS = 86_400
 
 export class FollowUps {
   readonly #options: FollowUpsOptions
@@ -41,9 +43,10 @@ export class FollowUps {
    */
   rulesFor(order: TestOrder, { relayed, followUp }: RoundTripRules, nowMs: number): Partial<RoundTripRules> {
     if (order.kind !== 'test' || order.cause !== 'job' || order.requested || !relayed || !followUp) return {}
-    const waitedS = (nowMs - (this.#unansweredMs.get(order.plan.monitor_id) ?? nowMs)) / 1000
-    if (waitedS < relayWaitS(followUp) - requestMarginS) return {}
-    return { repeats: true, followUp: { ...followUp, timeoutS: followUp.waitS } }
+    const sinceMs = this.#unansweredMs.get(order.plan.monitor_id) ?? nowMs
+    const waitedS = (nowMs - sinceMs) / 1000
+    if (waitedS < relayWaitS(followUp) - requestMarginS || waitedS > repeatsForS) return {}
+    return { repeats: { sinceMs }, followUp: { ...followUp, timeoutS: followUp.waitS } }
   }
 
   /** The test is overdue. `nowMs` is monotonic. */

@@ -1,6 +1,5 @@
 /** Whether an outage in which replies were missing was a delay, as far as is known when it ends. */
 import { formatDuration } from '../../../common/durations.ts'
-import { overdueSMin, timesFor } from '../../../common/follow-up.ts'
 import type { TestEvidence } from './failure-table.ts'
 
 /**
@@ -13,9 +12,7 @@ export type Delay = { state: 'ongoing' | 'over'; took_ms: number } | { state: 'p
 export function delayOf(failed: readonly TestEvidence[], passed: readonly TestEvidence[]): Delay | null {
   const overdue = failed.filter(({ outcome }) => outcome === 'timeout')
   // No pass is slower than the full timeout, so only a short one can be outlasted.
-  const shortS = Math.min(...overdue.flatMap(({ detail }) => detail.short_timeout_s ?? []))
-  // The new message behind a relay gets less time than any first one.
-  const timeoutMs = Math.max(shortS, timesFor(overdueSMin).timeoutS) * 1000
+  const timeoutMs = Math.min(...overdue.flatMap(({ detail }) => detail.short_timeout_s ?? [])) * 1000
   const passedMs = passed.flatMap(({ rtt_ms }) => rtt_ms ?? [])
   const stillLateMs = passedMs.filter((ms) => ms >= timeoutMs)
   if (stillLateMs.length > 0 && stillLateMs.length === passedMs.length)

@@ -210,6 +210,17 @@ describe('a test with a follow-up', () => {
     expect(ending(moments)).toEqual(expected)
   })
 
+  it('that repeats a relayed message states the time since the first', () => {
+    const repeats = { sinceMs: instant(-330).monotonicMs }
+    const begun = beginRoundTrip(
+      { ...course, repeats, followUp: { ...timesFor(30), timeoutS: 60 } },
+      instant(0),
+    )
+    const sent = advanceRoundTrip(begun.state, eventOf('accepted', 1, 1), instant(1))
+    const { ending } = advanceRoundTrip(sent.state, { kind: 'timer' }, instant(60)).state
+    expect(ending).toMatchObject({ outcome: 'timeout', detail: { short_timeout_s: 390 } })
+  })
+
   it('through a relay, counts only if a self-check message has arrived', () => {
     expect(ending([[1, 'accepted']], { relayed: true })).toEqual([
       '0:30 ask MX',
