@@ -39,7 +39,18 @@ async function beginRefusedTest() {
     } as ResultBatch['results'][number]
     return report({ results: [result] })
   }
-  return { refuse: () => report({ attempts: [{ test_id: id, monitor_id, started_at, failure }] }), pass }
+  const defer = async () => {
+    const deferral = {
+      outcome: 'deferred',
+      detail: { stage: 'accept', server_words: '451 Not now' },
+    } as const
+    await story.step(0.1)
+    const note = { test_id: uuidv7(host.api.context.runtime), monitor_id, started_at: host.now.wallMs + 1 }
+    await report({ attempts: [{ ...note, failure: deferral }] })
+    await story.work.runQueues()
+  }
+  const refuse = () => report({ attempts: [{ test_id: id, monitor_id, started_at, failure }] })
+  return { refuse, pass, defer }
 }
 
 describe.skipIf(chromiumPath === undefined)('a test that is turned away', () => {
@@ -55,7 +66,7 @@ describe.skipIf(chromiumPath === undefined)('a test that is turned away', () => 
   afterAll(() => browser.close().finally(() => host.stop()))
 
   test('shows as failing on the open page while it runs, and after it has passed', async () => {
-    const { refuse, pass } = await beginRefusedTest()
+    const { refuse, pass, defer } = await beginRefusedTest()
     const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)
     const seeStrip = (name: RegExp) => ann.page.getByRole('img', { name }).waitFor()
     await ann.page.goto(`/#key=${host.api.operatorKey}`)
@@ -73,6 +84,10 @@ describe.skipIf(chromiumPath === undefined)('a test that is turned away', () => 
     expect(await ann.page.getByText('retrying').count()).toBe(0)
     await ann.press('Summary')
     await seeStrip(/^Frankfurt: \d+ tests, 1 passed after failed attempts$/)
+    await defer()
+    await ann.see(/^The server defers the tests$/)
+    await ann.see(/mail deferred: 451 Not now/)
+    await ann.look('deferred')
     expect(ann.faults).toEqual([])
     await ann.page.close()
   })

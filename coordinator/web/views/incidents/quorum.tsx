@@ -16,7 +16,9 @@ import { alertText, awaitedText, progressText, voteMark, voteText } from '../../
 /** A vote also changes without an event, as when a self-check passes. */
 const pollMs = 2000
 
-export const showsConfirmation = (monitor: Monitor): boolean => hasLocations(monitor) && isInDoubt(monitor)
+/** A test that is still being deferred has started no confirmation. */
+export const showsConfirmation = (monitor: Monitor): boolean =>
+  hasLocations(monitor) && isInDoubt(monitor) && monitor.decision_reason !== 'tests_deferred'
 
 export function ConfirmationPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()

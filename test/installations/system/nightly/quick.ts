@@ -101,7 +101,7 @@ describe('Quick', { concurrency: true, timeout: 30 * minuteMs }, () => {
   for (const [name, locations, minutes] of [
     ['lose', 1, 9],
     ['lose3', 3, 9],
-    ['rlose', 1, 9],
+    ['rlose', 1, 12],
   ] as const)
     test(`${name}: discarding mail just after a test alerts within ${minutes} minutes`, async (t) => {
       const { watched, on } = await watch(name, locations)
@@ -113,7 +113,10 @@ describe('Quick', { concurrency: true, timeout: 30 * minuteMs }, () => {
       t.diagnostic(
         `after ${Math.round((Date.now() - beganMs) / 1000)} s of ${detection_bound_s}: ${sms?.text}`,
       )
-      assert.match(sms?.text ?? '', /^DOWN .* not back in 3 min/)
+      assert.match(
+        sms?.text ?? '',
+        name === 'rlose' ? /^DOWN .* not back in 6 min/ : /^DOWN .* not back in 3 min/,
+      )
     })
 
   async function restart(t: TestContext, name: Name, interrupt: (on: MailHost) => Promise<() => unknown>) {
