@@ -111,7 +111,11 @@ export class CheckRounds {
     if (this.#peers.length === 0) return undefined
     if (this.#worksSinceMs > testStartedMs + sameMomentMs || this.latest() === 'unanswered')
       return this.#failedCheck()
-    const running = [...this.#running].filter(({ startedMs }) => startedMs >= testStartedMs)
+    // A precaution that spares the reliable peer's account cannot fail, so nothing waits for it.
+    const isSpared = this.#peers.some((peer) => peer.probe_id === this.#reliableId && peer.uses_account)
+    const running = [...this.#running].filter(
+      ({ startedMs, need }) => startedMs >= testStartedMs && !(isSpared && need === 'precaution'),
+    )
     if (this.#passedMs >= sinceMs)
       return running.some(({ startedMs }) => startedMs < this.#passedMs) ? 'open' : 'passed'
     return running.length > 0 || this.#wanted !== undefined ? 'open' : undefined

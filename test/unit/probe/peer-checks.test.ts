@@ -180,3 +180,23 @@ test('a lost message is followed by a session, which shows the coordinator a clo
   runtime.advance(1000)
   expect(checker.latest()).toEqual({ port_25: 'stopped', inbox: 'stopped' })
 })
+
+test('a precaution that waits for a silent peer does not outweigh the account that answers', () => {
+  const runtime = new FakeRuntime()
+  const ask: AskPeer = ({ uses_account }, need, done) => {
+    if (uses_account) done(need === 'precaution' ? 'not_tried' : 'answered')
+    else runtime.setTimer(60_000, () => done('silent'))
+  }
+  const rounds = new CheckRounds({ runtime, ask, headStartMs: 2000, pauseMs: () => 3_600_000 })
+  rounds.setPeers([peer('us'), peer('ap', true)])
+  runtime.advance(120_000)
+  const testStartedMs = runtime.monotonicMs()
+  rounds.request(testStartedMs, 'precaution')
+  runtime.advance(10_000)
+  const checks: (PeerCheck | undefined)[] = []
+  rounds.workedDuring({ testStartedMs, sinceMs: runtime.monotonicMs(), need: 'failure' }, (one) =>
+    checks.push(one),
+  )
+  runtime.advance(13_000)
+  expect(checks).toEqual(['passed'])
+})
