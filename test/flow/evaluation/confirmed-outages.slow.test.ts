@@ -134,7 +134,8 @@ test('greylisting is waited out, but other deferrals are not', async () => {
     ['rcpt', '450 4.2.0 Recipient address rejected: Greylisted', 'suspected'],
     ['rcpt', '451 Temporary local problem', 'suspected'],
     ['rcpt', '452 4.3.1 Insufficient system storage', 'down'],
-    ['banner', '421 Service not available', 'down'],
+    ['banner', '421 Try again later', 'suspected'],
+    ['banner', '421 4.3.2 Service not available', 'down'],
   ] as const) {
     const target = { address: 'anna@acme.example', port: 25, tls: 'none' } as const
     const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: { kind: 'smtp', target } })

@@ -96,13 +96,14 @@ test('a DNS failure may be a dead resolver unless the result says otherwise', as
 })
 
 test.each([
-  [[], true],
-  [['port_25_blocked'], false],
-])(
-  'a quorum of one, peers that have stopped, and the impairments %j: down is %s',
-  async (impairments, expected) => {
-    const detail = { ...silent, peer_check: 'stopped' } as const
-    const monitor = await failing({ quorum: 1 }, 'unreachable', detail, impairments)
+  ['unanswered', [], true],
+  ['stopped', [], false],
+  ['unanswered', ['port_25_blocked'], false],
+] as const)(
+  'a quorum of one, the peer check %s, and the impairments %j: down is %s',
+  async (peer_check, impairments, expected) => {
+    const detail = { ...silent, peer_check }
+    const monitor = await failing({ quorum: 1 }, 'unreachable', detail, [...impairments])
     expect(await isDown(monitor)).toBe(expected)
     const setup = { publicUrl: '', returnDomains: [], isDemo: false, unread: [] }
     const installation = await createInstallation(monitor.context, setup)()

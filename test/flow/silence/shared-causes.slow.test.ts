@@ -90,7 +90,9 @@ test("the only customer's provider, which has one probe's account, stops taking 
   })
   relayed.health = withRelay('smtp.provider.test', 'It did not accept the message')
   relayed.ending = () => ({ outcome: 'not_run', detail: { stage: 'relay_accept' } })
-  expect(toCustomers(await alerts(20))).toEqual(['acme MAYBE DOWN'])
+  // The last location's peer has stopped, so the operator hears first.
+  expect(await alerts(20)).toContain('operator UNCONFIRMED')
+  expect(toCustomers(await alerts(10))).toEqual(['acme MAYBE DOWN'])
   const probes = await story.admin`select impairments from probes where id = ${direct.probe.id}`
   expect(probes).toMatchObject([{ impairments: [] }])
 })

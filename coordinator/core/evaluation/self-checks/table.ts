@@ -156,9 +156,13 @@ const references: Look = (step, failure) =>
 const peersStopped: Look = (step, { test }) =>
   test.peer_check === 'stopped' && peerSteps.includes(step) && { state: 'broken', source: 'peer' }
 
-/** Takes a refused connection as an answer, because providers block port 25 by dropping packets. */
-const connectionRefused: Look = (step, { test: { network_ok, reason_code } }) =>
-  step === 'port_25' && network_ok === true && reason_code === 'connection_refused' && works('answer')
+/** Takes a refusal as an answer if no peer can tell. Providers block port 25 by dropping packets. */
+const connectionRefused: Look = (step, { test: { network_ok, peer_check, reason_code } }) =>
+  step === 'port_25' &&
+  network_ok === true &&
+  !peer_check &&
+  reason_code === 'connection_refused' &&
+  works('answer')
 
 /** Marks port 25 as broken if the silent server has since taken a message from the probe's relay. */
 const relayGotThrough: Look = (step, { test, record, monitor }) =>
