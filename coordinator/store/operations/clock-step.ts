@@ -47,7 +47,7 @@ function timesInUse(sql: Sql): TimeColumns[] {
   const live = sql`(select subject_id from escalations where is_live)`
   return [
     { table: 'coordinators', columns: ['started_at', 'seen_at'] },
-    { table: 'probes', columns: ['connected_at', 'last_seen_at', 'return_address_since'] },
+    { table: 'probes', columns: ['connected_at', 'last_seen_at', 'return_address_since', 'host_since'] },
     {
       table: 'findings',
       columns: ['since', 'pending_seen_at', 'gone_at'],
@@ -84,6 +84,11 @@ export async function capFutureTimes(sql: Sql, nowMs: number): Promise<void> {
     for (const column of columns)
       await sql`
         update ${sql(table)} set ${sql(column)} = ${nowMs} where ${sql(column)} > ${nowMs} and ${where}`
+  // A location's failures count only from when it joined.
+  await sql`
+    update monitors
+    set joined = (select jsonb_object_agg(key, least(value::float8, ${nowMs})) from jsonb_each_text(joined))
+    where exists (select from jsonb_each_text(joined) where value::float8 > ${nowMs})`
   await sql`
     update drills set started_at = ${nowMs}, ends_at = ${nowMs}::timestamptz + (ends_at - started_at)
     where started_at > ${nowMs}`

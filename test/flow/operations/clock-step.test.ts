@@ -78,6 +78,20 @@ test('other queues keep their spacing, and a pause still ends at its time', asyn
   await own.admin`update monitors set assign_at = null`
 })
 
+test('failures count at once on a monitor that was added in the time that repeats', async () => {
+  const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
+  const joinedMs = (await own.database.nowMs()) + hourMs / 2
+  const { id } = monitor.probe('eu')
+  await own.admin`update monitors set joined = ${own.admin.json({ [id]: joinedMs })} where id = ${monitor.id}`
+  await own.admin`update probes set host_since = ${joinedMs - 1000} where id = ${id}`
+  await setClockBack(monitor)
+  const failed = { outcome: 'timeout', agoS: -5, tookS: 0, ...(await monitor.job('eu')) } as const
+  await monitor.report('eu', [failed], { controls: [monitor.selfCheck(-6)] })
+  await monitor.evaluate()
+  expect((await monitor.state()).decision).toBe('suspected')
+  await own.admin`update monitors set assign_at = null`
+})
+
 test('a small correction changes nothing', async () => {
   const monitor = await WatchedMonitor.create(own)
   await own.admin`update clock_mark set seen_at = now() + interval '20 seconds'`
