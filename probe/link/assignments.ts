@@ -1,8 +1,11 @@
 /**
  * Verifies and saves the probe's assignments: a signed manifest and its chunks, kept on disk so that tests
- * continue without a coordinator.  manifest ─► verify ─► want_pages ─► verify and store each chunk └─► all
- * present: swap in one transaction ─► applied  A forged, misaddressed or outdated document is rejected with
- * an error code, and the old assignments stay.
+ * continue without a coordinator.
+ *
+ *   manifest ─► verify ─► want_pages ─► verify and store each chunk
+ *                                   └─► all present: swap in one transaction ─► applied
+ *
+ * A forged, misaddressed or outdated document is rejected with an error code, and the old assignments stay.
  */
 
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
