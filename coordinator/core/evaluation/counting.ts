@@ -135,10 +135,11 @@ function agreedOutcomes({ locations }: Evidence): Outcome[] {
 }
 
 /** Relayed mail has reached a server that is silent to the probe. That holds until the probe passes again. */
-const doubtsPort = ({ tests }: LocationEvidence): boolean =>
-  tests
-    .find(({ outcome, steps }) => isPass(outcome) || steps.some(({ source }) => source === 'relayed_pass'))
-    ?.steps.some(({ source }) => source === 'relayed_pass') === true
+function doubtsPort({ tests }: LocationEvidence): boolean {
+  const isDoubted = ({ steps }: TestFact) => steps.some(({ source }) => source === 'relayed_pass')
+  const decisive = tests.find((test) => isPass(test.outcome) || isDoubted(test))
+  return decisive !== undefined && isDoubted(decisive)
+}
 
 /** A connected probe reports a failure within this time. */
 const reportMsMax = 10_000
