@@ -2,7 +2,7 @@
 import type { ApiContext, ApiServer, RouteContext } from '../api/context.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
-import type { ChannelContext } from '../flow/notifications/send.ts'
+import type { ChannelContext } from '../flow/notifications/read-destination.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'

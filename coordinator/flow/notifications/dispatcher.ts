@@ -15,7 +15,8 @@ import type { ClaimedNotification } from '../../store/notifications/outbox.ts'
 import type { Selection } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
-import { attemptNotification, type ChannelContext, type RecordOutcome } from './send.ts'
+import type { ChannelContext } from './read-destination.ts'
+import { attemptNotification, type RecordOutcome } from './send.ts'
 
 /** Longer than the timeouts of all gateways together. An older claim counts as abandoned. */
 const leaseMs = 120_000

@@ -22,7 +22,7 @@ import { noteTestReceipt } from '../../store/notifications/tests.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 import { recordFailure } from './destination-health.ts'
-import { logOutcome } from './send.ts'
+import { logOutcome } from './record-attempt.ts'
 
 const events = {
   delivered: 'page_delivered',

@@ -1,48 +1,28 @@
 /** Makes one attempt to send a claimed notification on any channel, and records the outcome. */
 
-import { errorMessage } from '../../../common/errors.ts'
 import { voiceSource } from '../../channels/callback-urls.ts'
-import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
-import { channels, sendTo } from '../../channels/kinds.ts'
-import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import type { OutgoingMessage, Sent } from '../../channels/channel.ts'
+import { sendTo } from '../../channels/kinds.ts'
 import { teamId } from '../../core/access/team.ts'
 import { isBeyondPlan } from '../../core/alerting/drill-limits.ts'
-import { isMinor } from '../../core/notifications/alert.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
-import { coveredFailure, nextFailure } from '../../core/notifications/failed-attempts.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
-import { heldForMs, isTooLate, retryInMs } from '../../core/notifications/retries.ts'
-import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
+import { isTooLate } from '../../core/notifications/retries.ts'
 import { readDrillUse } from '../../store/alerting/drills.ts'
-import { byIndex } from '../../store/db/batch.ts'
-import { databaseNowMs } from '../../store/db/clock.ts'
-import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import {
   type DestinationKey,
   destinationKeyOf,
-  findMethodSecret,
-  holdDestination,
   readSendingFacts,
   type SendingFacts,
 } from '../../store/notifications/destinations.ts'
-import { listLoggedFailures } from '../../store/notifications/failed-attempts.ts'
-import {
-  acceptNotification,
-  type ClaimedNotification,
-  failAttempt,
-  noteQueued,
-} from '../../store/notifications/outbox.ts'
-import type { DatabaseContext, Transaction } from '../context.ts'
+import { type ClaimedNotification, noteQueued } from '../../store/notifications/outbox.ts'
 import { unlessCovered } from '../incidents/fault-hold.ts'
-import { logIncidentEvent } from '../incidents/incident-log.ts'
-import { recordFailure } from './destination-health.ts'
-import { recordAttempts } from './gateway-health.ts'
 import { holdOf, recordHold } from './outage-hold.ts'
 import { issueLink } from './phone-link.ts'
+import { type ChannelContext, destinationOf } from './read-destination.ts'
+import { recordSent } from './record-attempt.ts'
 import { accountFor } from './recovery-account.ts'
-
-export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
 
 export type RecordOutcome = () => Promise<void>
 
@@ -150,110 +130,4 @@ async function attempt(
     callbackUrls,
     isCustomers: key.customer_id !== null && key.customer_id !== teamId,
   })
-}
-
-/** Reads the destination for each attempt, so that a token corrected during an outage takes effect. */
-async function destinationOf(
-  { database, settings, secretKeys }: ChannelContext,
-  { kind, channel, address, contact_method_id }: ClaimedNotification,
-  key: DestinationKey,
-): Promise<Destination | Sent> {
-  // The number may be a destination only for calls.
-  if (kind === 'reply_answer') return { kind: channel, address }
-  const removed: Sent = { outcome: 'refused', said: 'the destination has been removed' }
-  if (key.customer_id === null)
-    return settings.operator.find((one) => one.address === address)?.destination ?? removed
-  if (!Object.values(channels[channel].fields).some(({ secret }) => secret)) return { kind: channel, address }
-  const secret = await findMethodSecret(database.system, key, contact_method_id)
-  if (secret === undefined) return removed
-  try {
-    return JSON.parse(secretKeys().decrypt(secret))
-  } catch (error) {
-    return { outcome: 'unavailable', said: `its address cannot be decrypted: ${errorMessage(error)}` }
-  }
-}
-
-async function recordSent(
-  context: ChannelContext,
-  notification: ClaimedNotification,
-  key: DestinationKey,
-  sent: Sent & { text: string; isWithheld: boolean },
-) {
-  const {
-    outcome,
-    said: error,
-    text,
-    gateway = notification.channel,
-    providerId = null,
-    givesReceipt = false,
-  } = sent
-  const tried = sent.attempts && { attempts: sent.attempts }
-  const { database, coordinatorId } = context
-  const { carrier, blamesDestination } = await recordAttempts(database.system, sent, {
-    address: notification.address,
-    is: notification.attempts > 1 ? 'retry' : 'first_attempt',
-  })
-  return await byIndex(database.system, async (sql) => {
-    const tx = { ...context, sql }
-    if (outcome === 'accepted') {
-      const failure = coveredFailure(sent.attempts ?? [])
-      const accepted = { gateway, carrier, providerId, text, givesReceipt, failure }
-      await acceptNotification(sql, notification, coordinatorId, accepted)
-      // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
-      if (!givesReceipt) await clearFailures(sql, key)
-      if (failure !== null) await logFailedAttempt(tx, notification, { error: failure, moves_on: true })
-      return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
-    }
-    const pauseMs =
-      outcome === 'unknown' || outcome === 'unavailable'
-        ? retryInMs(notification, outcome === 'unknown')
-        : null
-    const heldMs = heldForMs(sent.retryAfterMs ?? 0)
-    const delayMs = pauseMs === null ? null : Math.max(pauseMs, heldMs)
-    const inDoubt = sent.inDoubt ?? outcome === 'unknown'
-    await failAttempt(sql, notification, coordinatorId, { delayMs, error, inDoubt })
-    const { channel, kind } = notification
-    if (!sent.isWithheld && blamesDestination)
-      await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
-    if (delayMs === null) return await logOutcome(tx, notification, 'page_failed', { error, ...tried })
-    if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
-    await logFailedAttempt(tx, notification, { error, ...(inDoubt && { in_doubt: true }) })
-  })
-}
-
-/** For an attempt that another one follows. The operator's destinations are not the customer's to see. */
-async function logFailedAttempt(
-  tx: Transaction,
-  notification: ClaimedNotification,
-  detail: { error: string; moves_on?: true; in_doubt?: true },
-): Promise<void> {
-  const { customer_id, incident_id, recipient, address } = notification
-  if (customer_id === null || customer_id === teamId || incident_id === null || recipient === 'operator')
-    return
-  const failure = nextFailure(await listLoggedFailures(tx.sql, customer_id, incident_id), address)
-  if (failure !== null) await logOutcome(tx, notification, 'page_attempt_failed', { ...detail, ...failure })
-}
-
-/**
- * Notes the attempt in the incident's log. The customer can read that log, so it has neither the team nor the
- * operator's address.
- */
-export async function logOutcome(
-  tx: Transaction,
-  notification: Pick<
-    ClaimedNotification,
-    'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address' | 'recipient'
-  >,
-  event: IncidentEventType,
-  detail: Record<string, unknown>,
-): Promise<void> {
-  const { id, customer_id, incident_id, kind, channel, address } = notification
-  if (customer_id === null || customer_id === teamId || incident_id === null) return
-  // A provider's answer may quote the address.
-  const told =
-    notification.recipient === 'operator'
-      ? { to: 'the operator', gateway: detail.gateway }
-      : { to: address, ...detail }
-  const named = { page_id: id, kind, ...(channel === 'sms' ? {} : { channel }), ...told }
-  await logIncidentEvent(tx, { customer_id, id: incident_id }, await databaseNowMs(tx.sql), event, named)
 }
