@@ -15,6 +15,7 @@ import type { Legs } from '../core/history/legs.ts'
 import { classify } from '../core/incidents/failure-table.ts'
 import { probeExcesses, probeVolume } from '../core/monitors/quotas/probe-quota.ts'
 import { quotaWarnings } from '../core/monitors/setting-warnings.ts'
+import { holdTexts } from '../core/notifications/held.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
 import type { NotificationRow } from '../store/notifications/notifications.ts'
@@ -57,12 +58,18 @@ function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null)
   return classify({ outcome, detail, late })?.stage ?? null
 }
 
-export const showNotification = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({
+export const showNotification = ({
+  recipient: _,
+  hold,
+  ...row
+}: NotificationRow): Static<typeof Notification> => ({
   ...row,
   address: numberOf(row.address),
   first_due_at: isoTime(row.first_due_at),
   due_at: isoTime(row.due_at),
   accepted_at: isoOrNull(row.accepted_at),
+  hold: hold && { reason: hold, until: isoTime(row.due_at) },
+  last_error: hold === null ? row.last_error : holdTexts[hold],
 })
 
 function stateOf(row: ProbeRow): Probe['state'] {

@@ -1196,6 +1196,7 @@ create table pages (
   last_failure text,
   contact_id uuid,
   operator_contact_id uuid,
+  hold text,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)

@@ -766,6 +766,7 @@ export type Tables = {
     last_failure: string | null
     contact_id: string | null
     operator_contact_id: string | null
+    hold: string | null
   }
   pauses: {
     customer_id: string

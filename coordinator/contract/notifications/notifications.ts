@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/notifications/channels.ts'
+import { holdReasons } from '../../core/notifications/held.ts'
 import { deliveryStates } from '../../core/notifications/receipts.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -83,6 +84,20 @@ export const Notification = Type.Object({
     'SM6f1c0b6e3d2a4f5e8b7a9c0d1e2f3a4b',
   ),
   attempts: field(Int, 'The number of attempts to send it', 1),
+  hold: field(
+    orNull(
+      Type.Object({
+        reason: field(
+          oneOf(...holdReasons),
+          '`outage`: an alert may cover the same problem. `check`: a check has to confirm the warning first',
+          'outage',
+        ),
+        until: field(Time, 'When it is sent, cancelled or held again', at('15:54:51.114')),
+      }),
+    ),
+    'Why a `pending` notification waits on purpose; otherwise null',
+    null,
+  ),
   last_error: field(
     orNull(Text),
     'The error of the last failed attempt, or why a warning is held back; otherwise null',

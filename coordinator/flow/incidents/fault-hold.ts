@@ -14,14 +14,18 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
 import { lockMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
-import { type ClaimedNotification, endHold, releaseUnsent } from '../../store/notifications/outbox.ts'
+import {
+  type ClaimedNotification,
+  cancelClaimed,
+  endHold,
+  holdClaimed,
+} from '../../store/notifications/outbox.ts'
 import {
   listCoveringFaults,
   listUnevaluatedAt,
   readCoverState,
   type Unevaluated,
 } from '../../store/warnings/cover.ts'
-import { wasHeld } from '../../store/warnings/outage-hold.ts'
 import { readInputs } from '../alerting/read-inputs.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { writeNotifications } from '../notifications/write-notifications.ts'
@@ -31,12 +35,7 @@ const recheckMs = 30 * secondMs
 /** How many incidents are explained anew at a time. If more have lost their cover, BLIND is sent. */
 const batchSize = 1000
 
-const reasons = {
-  wait: 'it waits, because the fault that causes it has been reported',
-  drop: 'the fault that caused it was reported in its place',
-}
-
-type Decision = keyof typeof reasons | Alert
+type Decision = 'wait' | 'drop' | Alert
 type Held = ClaimedNotification & { customer_id: string; incident_id: string }
 
 const canBeHeld = (one: ClaimedNotification): one is Held =>
@@ -59,7 +58,7 @@ export async function unlessCovered(
 }
 
 async function hold(context: DatabaseContext, notification: Held): Promise<ClaimedNotification | null> {
-  const hasWaited = await wasHeld(context.database.system, notification)
+  const hasWaited = notification.hold !== null
   if (!hasWaited && (await listCoveringFaults(context.database.system)).length === 0) return notification
   const inOwn = <T>(work: (tx: Transaction, nowMs: number) => Promise<T>) =>
     withRetry(context.runtime, () =>
@@ -73,10 +72,11 @@ async function hold(context: DatabaseContext, notification: Held): Promise<Claim
     const decision = await decide(tx, notification, hasWaited, nowMs)
     if (typeof decision !== 'string') {
       if (hasWaited) await endHold(tx.sql, notification, decision)
-      return { ...notification, facts: decision }
+      return { ...notification, facts: decision, hold: null }
     }
-    const release = { dueMs: decision === 'wait' ? nowMs + recheckMs : null, reason: reasons[decision] }
-    await releaseUnsent(tx.sql, notification, context.coordinatorId, release)
+    const hold = { reason: 'fault', until_ms: nowMs + recheckMs } as const
+    if (decision === 'wait') await holdClaimed(tx.sql, notification, context.coordinatorId, hold)
+    else await cancelClaimed(tx.sql, notification, context.coordinatorId, 'a fault was reported in its place')
     return null
   })
 }

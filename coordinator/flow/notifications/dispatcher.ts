@@ -14,9 +14,11 @@ import {
 import type { ClaimedNotification } from '../../store/notifications/outbox.ts'
 import type { Selection } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
+import { unlessCovered } from '../incidents/fault-hold.ts'
 import type { Queue } from '../queues/queue.ts'
 import type { ChannelContext } from './read-destination.ts'
-import { attemptNotification, type RecordOutcome } from './send.ts'
+import { prepareSending, type RecordOutcome, sendNotification } from './send.ts'
+import { findStop, recordStop } from './stages.ts'
 
 /** Longer than the timeouts of all gateways together. An older claim counts as abandoned. */
 const leaseMs = 120_000
@@ -36,6 +38,19 @@ export const takeNotifications = (
     saturated,
     inHand: inHand.map(({ id }) => id),
   })
+
+/** Sends the notification unless a stage stops it. */
+export async function attemptNotification(
+  context: ChannelContext,
+  claimed: ClaimedNotification,
+): Promise<RecordOutcome> {
+  const notification = await unlessCovered(context, claimed)
+  if (notification === null) return async () => {}
+  const prepared = await prepareSending(context, notification)
+  const stop = await findStop(context, notification, prepared.facts)
+  if (stop !== null) return () => recordStop(context, notification, stop)
+  return await sendNotification(context, notification, prepared)
+}
 
 /** The queue has one worker, because a process must not make concurrent claims. */
 export function notificationQueue(context: ChannelContext): Queue<ClaimedNotification> {

@@ -4,12 +4,8 @@ import { voiceSource } from '../../channels/callback-urls.ts'
 import type { OutgoingMessage, Sent } from '../../channels/channel.ts'
 import { sendTo } from '../../channels/kinds.ts'
 import { teamId } from '../../core/access/team.ts'
-import { isBeyondPlan } from '../../core/alerting/drill-limits.ts'
-import { perDayMax } from '../../core/notifications/channels.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
-import { isTooLate } from '../../core/notifications/retries.ts'
-import { readDrillUse } from '../../store/alerting/drills.ts'
 import {
   type DestinationKey,
   destinationKeyOf,
@@ -17,8 +13,6 @@ import {
   type SendingFacts,
 } from '../../store/notifications/destinations.ts'
 import { type ClaimedNotification, noteQueued } from '../../store/notifications/outbox.ts'
-import { unlessCovered } from '../incidents/fault-hold.ts'
-import { holdOf, recordHold } from './outage-hold.ts'
 import { issueLink } from './phone-link.ts'
 import { type ChannelContext, destinationOf } from './read-destination.ts'
 import { recordSent } from './record-attempt.ts'
@@ -26,20 +20,24 @@ import { accountFor } from './recovery-account.ts'
 
 export type RecordOutcome = () => Promise<void>
 
-export async function attemptNotification(
-  context: ChannelContext,
-  claimed: ClaimedNotification,
-): Promise<RecordOutcome> {
-  const notification = await unlessCovered(context, claimed)
-  if (notification === null) return async () => {}
-  const hold = await holdOf(context.database.system, notification)
-  if (hold.action !== 'send') return () => recordHold(context, notification, hold)
+export type Prepared = Awaited<ReturnType<typeof prepareSending>>
+
+/** Reads what the message needs, all at once. The stages before sending use its `facts` too. */
+export async function prepareSending(context: ChannelContext, notification: ClaimedNotification) {
   const key = destinationKeyOf(notification)
   const [facts, link, account] = await Promise.all([
     readSendingFacts(context.database.sender, notification, key),
     issueLink(context, notification),
     accountFor(context, notification),
   ])
+  return { key, facts, link, account }
+}
+
+export async function sendNotification(
+  context: ChannelContext,
+  notification: ClaimedNotification,
+  { key, facts, link, account }: Prepared,
+): Promise<RecordOutcome> {
   const receiptUrl =
     notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined
   const earlier = {
@@ -49,8 +47,7 @@ export async function attemptNotification(
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
   const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier, account }
-  const withheld = refusalOf(notification, facts) ?? (await drillRefusalOf(context, notification))
-  const sent = withheld ?? (await attempt(context, notification, key, outgoing))
+  const sent = await attempt(context, notification, key, outgoing)
   if (sent.outcome !== 'accepted') {
     const { id, channel, address } = notification
     context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
@@ -59,7 +56,7 @@ export async function attemptNotification(
     recordSent(context, notification, key, {
       text: wholeText(outgoing.message),
       ...sent,
-      isWithheld: withheld !== null,
+      isWithheld: false,
     })
 }
 
@@ -91,28 +88,6 @@ function outgoingOf(
     message: describeAlert(alert, customerName),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
-}
-
-function refusalOf(
-  notification: ClaimedNotification,
-  { disabled_reason, accepted_today }: SendingFacts,
-): Sent | null {
-  const { channel } = notification
-  if (isTooLate(notification)) return { outcome: 'refused', said: 'it could not be sent in time' }
-  if (disabled_reason !== null) return { outcome: 'refused', said: `it is disabled: ${disabled_reason}` }
-  const max = perDayMax[channel]
-  if (max === undefined || accepted_today < max) return null
-  return {
-    outcome: 'refused',
-    said: `there were ${max} notifications by ${channel} about this customer in 24 hours`,
-  }
-}
-
-async function drillRefusalOf({ database }: ChannelContext, notification: ClaimedNotification) {
-  const { drill_id, channel } = notification
-  if (!drill_id || !isBeyondPlan(channel, await readDrillUse(database.sender, drill_id, notification)))
-    return null
-  return { outcome: 'refused', said: 'the drill has sent all the messages of its preview' } satisfies Sent
 }
 
 async function attempt(

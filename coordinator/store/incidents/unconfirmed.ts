@@ -3,7 +3,6 @@ import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
-import { isHeld } from '../notifications/outbox.ts'
 
 /** The open unconfirmed incidents that are not held for maintenance, as `i`. */
 export const unevaluatedIncidents = (sql: Sql) => sql`
@@ -56,7 +55,7 @@ export async function readOperatorNotification(
     select * from (
       select case when delivery = 'failed' then 'failed' else state end as state, created_at as created_ms
       from pages
-      where recipient = 'operator' and kind not in ('test', 'reply_answer') and not ${isHeld(sql)}) sent
+      where recipient = 'operator' and kind not in ('test', 'reply_answer') and hold is null) sent
     -- It may have gone to several destinations, and one is enough.
     order by created_ms desc, state = 'accepted' desc limit 1`
   return notification ?? null

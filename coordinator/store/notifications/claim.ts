@@ -3,7 +3,7 @@ import { accountChannels, type Saturated } from '../../core/notifications/capaci
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { addressIn } from '../queues/names.ts'
-import { type ClaimedNotification, isCoveredAlert, isHeld, isMinor } from './outbox.ts'
+import { type ClaimedNotification, isCoveredAlert, isMinor } from './outbox.ts'
 
 export const notificationsToSend: DueRows = {
   queue: 'notifications',
@@ -55,13 +55,14 @@ export async function claimDueNotifications(
     -- Nothing was being sent while a covered alert was looked at, so that stays held.
     update pages set doubts = doubts + (state = 'sending' and not ${isCoveredAlert(sql)})::int,
       attempts = case when ${isCoveredAlert(sql)} then 1 else attempts + 1 end, state = 'sending',
+      hold = case when state = 'pending' or ${isCoveredAlert(sql)} then hold end,
       claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
     where id = any(array(select due_id from chosen))
     returning customer_id, id, about_id, incident_id, finding_id, drill_id, kind, step, round, recipient,
       contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
-      created_at as created_ms,
+      hold, created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
-  const canWait = sql`(${isHeld(sql)} or ${isMinor(sql)})`
+  const canWait = sql`(hold is not null or ${isMinor(sql)})`
   // Always search from the head of the queue, so that a notification committed late keeps its position.
   const claimed = await selection.inTurn(
     (isDue) => find(sql`${isDue} and not ${canWait}`),

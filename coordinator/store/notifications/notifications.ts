@@ -3,6 +3,7 @@
 import type { Static } from 'typebox'
 import type { Notification } from '../../contract/notifications/notifications.ts'
 import type { ChannelKind } from '../../core/notifications/channels.ts'
+import type { HoldReason } from '../../core/notifications/held.ts'
 import type { DeliveryState } from '../../core/notifications/receipts.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
@@ -32,6 +33,7 @@ export type NotificationRow = Pick<
 > &
   Narrowed<Tables['pages'], { customer_id: string; channel: ChannelKind; delivery: DeliveryState | null }> & {
     contact_name: string | null
+    hold: HoldReason | null
     first_due_at: number
     ending: Static<typeof Notification>['ending']
   }
@@ -43,10 +45,12 @@ const textFor = (sql: Sql, isOperator: boolean) =>
 /** A merged row shows the attempts of the message that was `sent` for it. */
 const selection = (sql: Sql, rows: Part, isOperator: boolean) => sql`
   select p.id, p.customer_id, p.incident_id, p.finding_id, p.kind, p.step, p.round, p.recipient,
-    p.contact_method_id, p.channel, p.address, ${textFor(sql, isOperator)}, p.state, p.delivery, p.due_at,
+    p.contact_method_id, p.channel, p.address, ${textFor(sql, isOperator)}, p.state, p.delivery,
+    coalesce(sent.due_at, p.due_at) as due_at,
     p.accepted_at, p.gateway, p.provider_id, least(p.first_due_at, p.created_at) as first_due_at,
     coalesce(sent.attempts, p.attempts) as attempts, coalesce(sent.last_error, p.last_error) as last_error,
-    coalesce(sent.last_failure, p.last_failure) as last_failure, ${ending(sql)} as ending,
+    coalesce(sent.last_failure, p.last_failure) as last_failure,
+    coalesce(sent.hold, p.hold) as hold, ${ending(sql)} as ending,
     (select c.name from contact_methods cm
       join contacts c on (c.customer_id, c.id) = (cm.customer_id, cm.contact_id)
       where (cm.customer_id, cm.id) = (p.customer_id, p.contact_method_id)) as contact_name

@@ -2,11 +2,13 @@
  * The outbox, which is also the notification log. A message about several subjects has a row for each: the
  * first is sent, and the others are `merged_into` it and share its outcome.
  */
+
 import { isoTime } from '../../../common/durations.ts'
 import { storable } from '../../../common/storable.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { type Alert, minorKinds, type NotificationKind } from '../../core/notifications/alert.ts'
 import { systemChannels } from '../../core/notifications/channels.ts'
+import type { HoldReason } from '../../core/notifications/held.ts'
 import { type Receipts, receiptMsMax } from '../../core/notifications/receipts.ts'
 import { announce, announceAll } from '../db/announce.ts'
 import { type Key, keyTable } from '../db/batch.ts'
@@ -121,6 +123,8 @@ export type ClaimedNotification = NewNotification &
       facts: Alert
       /** Receipts for earlier attempts. */
       receipts: Receipts
+      /** Why it has waited until this claim. */
+      hold: HoldReason | null
     }
   > & {
     /** Attempts that may have been delivered: the provider did not respond, or the coordinator died. */
@@ -153,10 +157,16 @@ export async function changeNotifications(sql: Sql, set: Part, where: Part): Pro
 }
 
 /** Does nothing if another coordinator holds the claim by now. */
-const endAttempt = (sql: Sql, { id }: ClaimedNotification, coordinatorId: string, set: Part) =>
+const endAttempt = (
+  sql: Sql,
+  { id }: ClaimedNotification,
+  coordinatorId: string,
+  set: Part,
+  hold: HoldReason | null = null,
+) =>
   changeNotifications(
     sql,
-    sql`${set}, claimed_by = null, claimed_until = null`,
+    sql`${set}, hold = ${hold}, claimed_by = null, claimed_until = null`,
     sql`id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`,
   )
 
@@ -205,39 +215,37 @@ export const failAttempt = (
       due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
   )
 
-/**
- * Ends a claim that made no attempt. The notification is cancelled if `dueMs` is null. Otherwise it waits,
- * and then has all its retries again.
- */
-export const releaseUnsent = (
+/** Ends a claim that made no attempt. After its hold, the notification has all its retries again. */
+export const holdClaimed = (
   sql: Sql,
   notification: ClaimedNotification,
   coordinatorId: string,
-  { dueMs, reason }: { dueMs: number | null; reason: string },
+  { reason, until_ms }: { reason: HoldReason; until_ms: number },
 ) =>
   endAttempt(
     sql,
     notification,
     coordinatorId,
-    sql`${dueMs === null ? sql`state = 'cancelled'` : sql`state = 'pending', due_at = ${dueMs}`},
-      attempts = 0, last_error = ${reason}`,
+    sql`state = 'pending', due_at = ${until_ms}, attempts = 0, last_error = null`,
+    reason,
   )
 
-/** The row waits on purpose: it has a reason, but no attempt besides a current claim. */
-export const isHeld = (sql: Sql, table = 'pages') => {
-  const row = sql(table)
-  return sql`(${row}.last_error is not null and ${row}.attempts = (${row}.state = 'sending')::int)`
-}
+export const cancelClaimed = (
+  sql: Sql,
+  notification: ClaimedNotification,
+  coordinatorId: string,
+  said: string,
+) =>
+  endAttempt(sql, notification, coordinatorId, sql`state = 'cancelled', attempts = 0, last_error = ${said}`)
 
-/** An UNCONFIRMED or BLIND that is or was held, because a fault covers it (flow/incidents/fault-hold.ts). */
-export const isCoveredAlert = (sql: Sql, table = 'pages') => sql`(
-  ${sql(table)}.kind in ('unconfirmed', 'blind') and ${sql(table)}.recipient = 'operator'
-  and ${isHeld(sql, table)})`
+/** An UNCONFIRMED or BLIND that is held, because a fault covers it (flow/incidents/fault-hold.ts). */
+export const isCoveredAlert = (sql: Sql, table = 'pages') =>
+  sql`(${sql(table)}.hold is not distinct from 'fault')`
 
 /** From now on, the claimed notification counts as being sent. */
 export async function endHold(sql: Sql, { id }: ClaimedNotification, facts: Alert): Promise<void> {
   const stored = sql.json(storable(facts) as never)
-  await sql`update pages set last_error = null, facts = ${stored} where id = ${id}`
+  await sql`update pages set hold = null, facts = ${stored} where id = ${id}`
 }
 
 /** The gateway queued it but cannot send it yet. It may go out at any time, so skip that gateway. */
@@ -257,7 +265,7 @@ export async function cancelNotifications(sql: Sql, ids: readonly string[]): Pro
   if (ids.length === 0) return new Set()
   const changed = await changeNotifications(
     sql,
-    sql`state = 'cancelled'`,
+    sql`state = 'cancelled', hold = null`,
     sql`id = any(${ids}::uuid[]) and state = 'pending'`,
   )
   // A large group's message may be replaced many times while its destination is down.

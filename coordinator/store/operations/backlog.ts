@@ -8,7 +8,7 @@ import { isConnected, isDrained } from '../fleet/probes.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
 import { countMonitors } from '../monitors/monitor-counts.ts'
-import { isHeld, isMinor } from '../notifications/outbox.ts'
+import { isMinor } from '../notifications/outbox.ts'
 import { type DueRows, queueStatesOf } from '../queues/due-rows.ts'
 
 export type Backlog = {
@@ -30,7 +30,7 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
     select extract(epoch from now() - min(least(first_due_at, created_at)))::float8 as age_s from pages
     -- A customer's dead webhook is not this installation's problem.
     where state in ('pending', 'sending') and merged_into is null and channel in ('sms', 'email', 'voice')
-      and not ${isHeld(sql)} and not ${isMinor(sql)}`
+      and hold is null and not ${isMinor(sql)}`
   const pages = await sql<Backlog['pages']>`
     select channel, state, count(*) as count from pages
     where created_at > now() - interval '1 day' and merged_into is null and not ${isMinor(sql)}

@@ -46,7 +46,7 @@ export const readOperatorOpenings = (sql: Sql, { id }: OfWarning) =>
 export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {
   // A summary is still needed for its other warnings.
   await sql`
-    update pages set state = 'cancelled'
+    update pages set state = 'cancelled', hold = null
     where finding_id = ${warning.id} and state = 'pending' and merged_into is null
       and facts->'summary' is null`
   return (await sql`select from ${openings(sql, warning)} limit 1`).length > 0

@@ -8,7 +8,7 @@ import type { Warning } from '../../core/warnings/warning.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { reportedOf } from '../incidents/reported-tests.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
-import { type ClaimedNotification, isHeld } from '../notifications/outbox.ts'
+import type { ClaimedNotification } from '../notifications/outbox.ts'
 import { isOpening } from './notifications.ts'
 
 const spanningKinds = warningKinds.filter((kind) => kindOf(kind).spansMonitors)
@@ -128,9 +128,6 @@ export async function markUnsent(sql: Sql, { id }: ClaimedNotification): Promise
       returning f.customer_id, f.monitor_id)
     insert into finding_reviews (customer_id, monitor_id) select * from unsent where monitor_id is not null`
 }
-
-export const wasHeld = async (sql: Sql, { id }: ClaimedNotification): Promise<boolean> =>
-  (await sql`select from pages where id = ${id} and ${isHeld(sql)}`).length > 0
 
 /** For the end of a warning: whether every opening to this destination was cancelled before it was sent. */
 export async function isOpeningCancelled(sql: Sql, end: ClaimedNotification): Promise<boolean> {

@@ -6,10 +6,6 @@ import type { Tone } from './verdicts.ts'
 const namesMax = 3
 const alertKinds = ['down', 'unconfirmed', 'past']
 
-/** It waits with a reason, but without an attempt: a fault stands for it. */
-const isCovered = ({ kind, state, attempts, last_error }: Notification): boolean =>
-  kind === 'unconfirmed' && last_error !== null && attempts === (state === 'sending' ? 1 : 0)
-
 /** Who got the alerts among these notifications. Only what a provider accepted, and did not lose, counts. */
 export function whoKnows(notifications: readonly Notification[]): { tone: Tone; text: string } {
   const alerts = notifications.filter(({ kind, state }) => alertKinds.includes(kind) && state !== 'cancelled')
@@ -17,10 +13,11 @@ export function whoKnows(notifications: readonly Notification[]): { tone: Tone; 
     ({ state, delivery }) => state === 'accepted' && delivery !== 'failed' && delivery !== 'unanswered',
   )
   if (alerts.length === 0) return { tone: 'warn', text: 'Nobody has been alerted.' }
-  if (alerts.every(isCovered)) return { tone: 'idle', text: 'The operator gets the fault that causes this.' }
+  if (alerts.every(({ hold }) => hold?.reason === 'fault'))
+    return { tone: 'idle', text: 'The operator gets the fault that causes this.' }
   if (sent.length === 0)
     return alerts.every(
-      ({ state, last_error }) => ['pending', 'sending'].includes(state) && last_error === null,
+      ({ state, last_failure }) => ['pending', 'sending'].includes(state) && last_failure === null,
     )
       ? { tone: 'idle', text: 'The alert is being sent.' }
       : { tone: 'bad', text: 'The alert has reached nobody.' }

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests.ts'
-import { holdOf } from '../../../coordinator/flow/notifications/outage-hold.ts'
+import { awaitsCheck, readQueued } from '../../../coordinator/flow/notifications/warning-stages.ts'
 import { summaryQueue } from '../../../coordinator/flow/warnings/summaries.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
 import { sendDue } from '../../support/alerting/phone-links.ts'
@@ -277,8 +277,20 @@ test('all recipients share one check, for which only people wait', async () => {
   const pages = await api.admin<ClaimedNotification[]>`
     select *, created_at as created_ms from pages where customer_id = ${monitor.customerId}`
   expect(pages).toHaveLength(2)
-  const actionBy = async (channel: ClaimedNotification['channel']) =>
-    (await holdOf(monitor.sql, { ...(pages[0] as ClaimedNotification), recipient: 'operator', channel }))
-      .action
-  expect([await actionBy('ntfy'), await actionBy('webhook')]).toEqual(['wait', 'send'])
+  const held = { ...(pages[0] as ClaimedNotification), recipient: 'operator' }
+  const stopBy = async (channel: ClaimedNotification['channel']) => {
+    const notification = { ...held, channel }
+    return await awaitsCheck({
+      sql: monitor.sql,
+      notification,
+      queued: await readQueued(monitor.sql, notification),
+    })
+  }
+  expect([await stopBy('ntfy'), await stopBy('webhook')]).toMatchObject([{ reason: 'check' }, null])
+  const listed = await api.operator('GET', `/v1/pages?finding_id=${held.finding_id}`)
+  expect(listed.body.data[0]).toMatchObject({
+    state: 'pending',
+    hold: { reason: 'check', until: listed.body.data[0].due_at },
+    last_failure: null,
+  })
 })

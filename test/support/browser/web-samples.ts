@@ -180,6 +180,7 @@ export const sampleNotification = (given: Partial<Notification> = {}): Notificat
   accepted_at: at(49),
   gateway: 'kannel',
   attempts: 1,
+  hold: null,
   last_error: null,
   last_failure: null,
   ...given,

@@ -1,9 +1,8 @@
 /** The dispatcher's work, one notification at a time. */
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
-import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { attemptNotification, takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import type { ChannelContext } from '../../../coordinator/flow/notifications/read-destination.ts'
-import { attemptNotification } from '../../../coordinator/flow/notifications/send.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { notificationsToSend } from '../../../coordinator/store/notifications/claim.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'

@@ -50,9 +50,9 @@ test.each<[Partial<Notification>[], string]>([
   [[], 'Nobody has been alerted.'],
   [[{ state: 'cancelled' }, { kind: 'acknowledged' }], 'Nobody has been alerted.'],
   [[{ state: 'pending' }], 'The alert is being sent.'],
-  [[{ state: 'pending', last_error: '503' }], 'The alert has reached nobody.'],
+  [[{ state: 'pending', last_failure: '503' }], 'The alert has reached nobody.'],
   [
-    [{ kind: 'unconfirmed', state: 'pending', attempts: 0, last_error: 'it waits' }],
+    [{ kind: 'unconfirmed', state: 'pending', hold: { reason: 'fault', until: '' } }],
     'The operator gets the fault that causes this.',
   ],
   [[{ delivery: 'failed' }, { delivery: 'unanswered' }], 'The alert has reached nobody.'],
