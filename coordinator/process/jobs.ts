@@ -4,6 +4,7 @@ import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import { checkIntervalMs } from '../core/safety-net/silence.ts'
 import type { WorkContext } from '../features/feature.ts'
 import { features } from '../features/list.ts'
+import { reportUncovered } from '../flow/alerting/unevaluated.ts'
 import { reportUnreached } from '../flow/alerting/unreached.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
@@ -27,6 +28,7 @@ export type JobContext = WorkContext & SafetyNetContext & { retentionDays: numbe
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context
   const review = (name: string, run: Job['run']): Job => ({ name, everyMs: 10 * secondMs, run })
+  const reviewFaults = installationReview(context)
   const expiredRows = features.flatMap((feature) => feature.expiredRows ?? [])
   return [
     { name: 'following the clock', everyMs: 2 * secondMs, run: () => followClock(context, queues) },
@@ -44,7 +46,10 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       ifStopped: 'safety_net_stopped',
     },
     {
-      ...review('reporting faults of the installation', installationReview(context)),
+      // In this order, so that a new destination gets a fault instead of the alerts that it covers.
+      ...review('reporting faults of the installation', () =>
+        reviewFaults().finally(() => reportUncovered(context)),
+      ),
       ifStopped: 'faults_stopped',
     },
     { name: 'counting the tests of probes', everyMs: 15 * secondMs, run: () => countProbeTests(context) },

@@ -317,7 +317,6 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
     // The answer to a reply is about no problem.
     'coordinator/flow/alerting/replies.ts',
     'coordinator/flow/alerting/unreached.ts',
-    'coordinator/flow/incidents/fault-hold.ts',
     'coordinator/flow/incidents/monitoring-outage.ts',
     // A test message is about no problem.
     'coordinator/flow/notifications/monthly-tests.ts',

@@ -2,6 +2,7 @@
  * When many monitors cannot be evaluated at once, they have a common cause, such as a coordinator cut off
  * from its probes or broken reference servers. The operator gets separate alerts for the first few, then one
  * for all, and a recovery notification when only a few are left. Each monitor still has its own incident log.
+ * A person who has got the faults that explain a monitor (core/warnings/cover.ts) is not told of it again.
  */
 import { unevaluatedMonitorsMin } from '../alerting/many-at-once.ts'
 
@@ -42,6 +43,20 @@ export function reportUnevaluated(
   }
   if (nowMs < outage.told_ms + notifyAgainMs) return { outage, mode: 'not' }
   return { outage: { ...outage, told_ms: nowMs, round: outage.round + 1 }, mode: 'together' }
+}
+
+/** An unevaluated incident that no fault covers at a destination. `is_told`: it needs no UNCONFIRMED there. */
+export type Uncovered = { customer_id: string; id: string; is_told: boolean }
+
+/**
+ * What one of the operator's destinations is sent. `alone`: the new incidents whose mode is `alone`.
+ * `uncovered`: up to five of all incidents, or none if the destination has had the latest BLIND.
+ */
+export function owedToDestination(known: { alone: Uncovered[]; uncovered: Uncovered[]; is_outage: boolean }) {
+  const { alone, uncovered, is_outage } = known
+  if (is_outage && uncovered.length >= unevaluatedMonitorsMin) return { singles: alone, is_blind: true }
+  const others = uncovered.filter(({ id, is_told }) => !is_told && !alone.some((one) => one.id === id))
+  return { singles: [...alone, ...others], is_blind: false }
 }
 
 /**

@@ -9,9 +9,8 @@ import { isRelayCap } from '../../core/incidents/cause.ts'
 import { saveHeld } from '../../store/alerting/escalations.ts'
 import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
-import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
-import { coverIncidents } from '../warnings/cover.ts'
 import { hasMassOutagePassed, massOutageHold } from './mass-outage-hold.ts'
+import { notifyUnevaluated } from './unevaluated.ts'
 
 export type Safeguards = Pick<RunInput, 'mass_outage' | 'has_mass_outage_passed' | 'operator'>
 type Screened = Pick<RunInput, 'subjects' | 'now_ms'> & { wasHeld: ReadonlyMap<string, boolean | null> }
@@ -47,18 +46,10 @@ export async function applySafeguards(
     ({ incident }) => incident.status,
   )
   for (const { progress, incident } of free) progress.screened = incident.status
-  const isCustomers = ownerId !== teamId
   // At a relay's cap, a monitor keeps alternating in and out of this status. The operator has already had one
   // alert about the cap.
   const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
-  if (isCustomers) {
-    await coverIncidents(
-      tx,
-      unknown.map(({ id }) => id),
-      nowMs,
-    )
-    await notifyUnevaluated(tx, unknown, nowMs)
-  }
+  if (ownerId !== teamId) await notifyUnevaluated(tx, unknown, nowMs)
   const waiting = free.filter(({ progress }) => progress.last === undefined)
   const mass_outage =
     waiting.length === 0 && !fresh.has('down')

@@ -14,7 +14,6 @@ import {
 import type { ClaimedNotification } from '../../store/notifications/outbox.ts'
 import type { Selection } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
-import { unlessCovered } from '../incidents/fault-hold.ts'
 import type { Queue } from '../queues/queue.ts'
 import type { ChannelContext } from './read-destination.ts'
 import { prepareSending, type RecordOutcome, sendNotification } from './send.ts'
@@ -42,10 +41,8 @@ export const takeNotifications = (
 /** Sends the notification unless a stage stops it. */
 export async function attemptNotification(
   context: ChannelContext,
-  claimed: ClaimedNotification,
+  notification: ClaimedNotification,
 ): Promise<RecordOutcome> {
-  const notification = await unlessCovered(context, claimed)
-  if (notification === null) return async () => {}
   const prepared = await prepareSending(context, notification)
   const stop = await findStop(context, notification, prepared.facts)
   if (stop !== null) return () => recordStop(context, notification, stop)

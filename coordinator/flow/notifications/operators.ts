@@ -1,7 +1,7 @@
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Transaction } from '../context.ts'
 
-export const operatorsOf = ({ settings }: Transaction): Destination[] =>
+export const operatorsOf = ({ settings }: Pick<Transaction, 'settings'>): Destination[] =>
   settings.operator.map(({ address, destination }) => ({
     recipient: 'operator',
     contact_method_id: null,

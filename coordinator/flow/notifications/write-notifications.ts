@@ -12,6 +12,7 @@ import { operatorsOf } from './operators.ts'
 import { isFaultToAcknowledge, linkedKinds, linkRoom } from './phone-link.ts'
 
 type NotificationScope = { customer_id: string | null; id: string | null; finding_id?: string }
+type Coded = { customer_id: string; id: string; code: string }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
 export function buildNotification(
@@ -65,19 +66,20 @@ export async function writeNotifications(
 /** Notifies the operator of a problem on our side, or that it is unknown whether a customer's mail works. */
 export async function notifyOperator(
   tx: Transaction,
-  incident: { customer_id: string; id: string; code: string },
+  incident: Coded,
   nowMs: number,
   draft: Draft,
+  to: readonly Destination[] = operatorsOf(tx),
 ): Promise<void> {
-  const { kind } = draft
-  if (tx.settings.operator.length === 0) {
-    await logIncidentEvent(tx, incident, nowMs, 'nobody_to_page', { recipient: 'operator', kind })
-    tx.logger.error(
-      { incident: incident.id, code: incident.code, kind },
-      'cannot alert the operator: add a destination in the settings, or set MAILSCOUT_OPERATOR_PHONE',
-    )
-    return
-  }
-  await writeNotifications(tx, incident, draft, operatorsOf(tx))
-  await logIncidentEvent(tx, incident, nowMs, 'paged', { kind, to: ['operator'] })
+  if (to.length === 0) return await logNoOperator(tx, incident, nowMs, draft.kind)
+  await writeNotifications(tx, incident, draft, to)
+  await logIncidentEvent(tx, incident, nowMs, 'paged', { kind: draft.kind, to: ['operator'] })
+}
+
+export async function logNoOperator(tx: Transaction, incident: Coded, nowMs: number, kind: NotificationKind) {
+  await logIncidentEvent(tx, incident, nowMs, 'nobody_to_page', { recipient: 'operator', kind })
+  tx.logger.error(
+    { incident: incident.id, code: incident.code, kind },
+    'cannot alert the operator: add a destination in the settings, or set MAILSCOUT_OPERATOR_PHONE',
+  )
 }

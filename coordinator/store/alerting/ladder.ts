@@ -1,6 +1,5 @@
 import { type LoggedAlert, ladderKinds } from '../../core/alerting/ladder.ts'
 import type { Sql } from '../db/connection.ts'
-import { isCoveredAlert } from '../notifications/outbox.ts'
 
 /**
  * An owner's alerts about an incident in the first and the latest round, since a policy may repeat for
@@ -16,7 +15,7 @@ export async function readLoggedAlerts(
     with own as (
       select id, merged_into, kind, step, round, recipient, contact_method_id, channel, address from pages
       where customer_id = ${ownerId} and incident_id = ${incidentId}
-        and kind = any(${[...ladderKinds]}::text[]) and not ${isCoveredAlert(sql)}
+        and kind = any(${[...ladderKinds]}::text[])
         and ${rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`})
     select distinct on (p.kind, p.round, p.step, p.address) p.kind, p.round, p.step, p.channel, p.address,
       case when p.recipient = 'operator' then 'The operator' else c.name end as name,

@@ -14,7 +14,6 @@ import { lostSpansOfIncident } from '../history/lost-time.ts'
 import { causeOf } from '../incidents/incidents.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
 import { disabledReason } from '../notifications/destinations.ts'
-import { isCoveredAlert } from '../notifications/outbox.ts'
 import { alertReviews } from './reviews.ts'
 
 const groupable = (sql: Sql) => sql`
@@ -166,7 +165,6 @@ export async function readLog(
       cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
       where p.customer_id = ${ownerId}
         and p.kind not in ('fleet', 'fleet_over', 'blind', 'blind_resolved', 'sms_exceeded')
-        and not ${isCoveredAlert(sql, 'p')}
       limit ${limit}) log
     order by subject_id, recipient = 'operator', address, kind, state, in_doubt,
       case when state = 'pending' then message_id end, written_ms desc`

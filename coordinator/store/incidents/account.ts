@@ -6,7 +6,6 @@ import type { Delay } from '../../core/incidents/delay.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
-import { isCoveredAlert } from '../notifications/outbox.ts'
 import type { ReadIncident } from './incidents.ts'
 
 type Background = {
@@ -67,7 +66,6 @@ export function listSentAlerts(sql: Sql, { customer_id, id }: ReadIncident, read
     cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
     left join contacts c on c.customer_id = p.customer_id and c.id = m.contact_id
     where p.incident_id = ${id} and p.kind in ('down', 'unconfirmed', 'past') and ${isVisible}
-      and not ${isCoveredAlert(sql, 'p')}
     order by side, p.address, p.channel, p.kind, m.delivery is not distinct from 'delivered',
       case when m.state = 'accepted' and coalesce(m.delivery, '') not in ('failed', 'unanswered')
         then m.accepted_at end,

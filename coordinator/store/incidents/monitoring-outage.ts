@@ -1,5 +1,5 @@
 import type { MonitoringOutage } from '../../core/incidents/monitoring-outage.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 import { unevaluatedIncidents } from './unconfirmed.ts'
@@ -26,3 +26,12 @@ export async function lockMonitoringOutage(
 export async function saveMonitoringOutage(sql: Sql, outage: MonitoringOutage | null): Promise<void> {
   await sql`update fleet set blind_spell = ${outage === null ? null : sql.json(outage)}`
 }
+
+/** Of the row of `fleet`: the address has the latest BLIND of the present monitoring outage, sent or not. */
+export const isBlindAt = (sql: Sql, address: string): Part => sql`exists (
+  select from pages
+  where incident_id = (blind_spell->>'incident_id')::uuid and kind = 'blind' and address = ${address}
+    and round = (blind_spell->>'round')::int)`
+
+export const hasBlind = async (sql: Sql, address: string): Promise<boolean> =>
+  (await sql`select from fleet where ${isBlindAt(sql, address)}`).length > 0

@@ -1,7 +1,7 @@
 import { staffLabel } from '../../core/access/signature.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
 
 /** The open unconfirmed incidents that are not held for maintenance, as `i`. */
@@ -79,6 +79,18 @@ export async function acknowledgeAsOperator(
       acknowledged_by = case when ${isWaiting} then ${staffLabel} end
     where id = ${id} and put_off_at is null and acknowledged_at is null and resolved_at is null`
   return count > 0
+}
+
+/** Takes back the operator's acknowledgement of the incidents `i`. The customer's own stays. */
+export async function withdrawAsOperator(sql: Sql, where: Part): Promise<void> {
+  const isCustomers = sql`exists (
+    select from escalations e
+    where e.subject_id = i.id and e.owner_id = i.customer_id and e.acknowledged_at is not null)`
+  await sql`
+    update incidents i set put_off_at = null,
+      acknowledged_at = case when ${isCustomers} then acknowledged_at end,
+      acknowledged_by = case when ${isCustomers} then acknowledged_by end
+    where put_off_at is not null and ${where}`
 }
 
 export const listUnevaluated = (sql: Sql) =>

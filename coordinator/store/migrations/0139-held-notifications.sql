@@ -1,10 +1,13 @@
 -- Why a notification waits on purpose, until `due_at`. That used to be a sentence in `last_error`.
 alter table pages add column hold text;
 
-update pages set last_error = null, hold = case
-    when kind in ('unconfirmed', 'blind') then 'fault'
-    when facts ? 'rechecked_after_ms' then 'check'
-    else 'outage' end
+-- An UNCONFIRMED or BLIND that a fault covered was never sent. It is now written once the cover ends.
+delete from pages
+where kind in ('unconfirmed', 'blind') and recipient = 'operator' and state in ('pending', 'sending')
+  and last_error is not null and attempts = (state = 'sending')::int;
+
+update pages set last_error = null,
+  hold = case when facts ? 'rechecked_after_ms' then 'check' else 'outage' end
 where state in ('pending', 'sending') and merged_into is null
   and last_error is not null and attempts = (state = 'sending')::int;
 

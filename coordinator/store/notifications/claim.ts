@@ -3,7 +3,7 @@ import { accountChannels, type Saturated } from '../../core/notifications/capaci
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { addressIn } from '../queues/names.ts'
-import { type ClaimedNotification, isCoveredAlert, isMinor } from './outbox.ts'
+import { type ClaimedNotification, isMinor } from './outbox.ts'
 
 export const notificationsToSend: DueRows = {
   queue: 'notifications',
@@ -52,10 +52,8 @@ export async function claimDueNotifications(
         select *, case when channel = any(${accountChannels}::text[]) then channel else address end as place
         from due) placed
       order by place, due_at, id)
-    -- Nothing was being sent while a covered alert was looked at, so that stays held.
-    update pages set doubts = doubts + (state = 'sending' and not ${isCoveredAlert(sql)})::int,
-      attempts = case when ${isCoveredAlert(sql)} then 1 else attempts + 1 end, state = 'sending',
-      hold = case when state = 'pending' or ${isCoveredAlert(sql)} then hold end,
+    update pages set doubts = doubts + (state = 'sending')::int, attempts = attempts + 1, state = 'sending',
+      hold = case when state = 'pending' then hold end,
       claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
     where id = any(array(select due_id from chosen))
     returning customer_id, id, about_id, incident_id, finding_id, drill_id, kind, step, round, recipient,
@@ -97,7 +95,6 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers, min
     select from pages earlier
     where ${subject} and earlier.address = pages.address and earlier.state in ('pending', 'sending')
       and earlier.merged_into is null and earlier.customer_id is not distinct from pages.customer_id
-      and not ${isCoveredAlert(sql, 'earlier')}
       and ${sendOrderOf(sql, 'earlier')} < ${sendOrderOf(sql, 'pages')} offset 0)`
   return sql`
     (address, ${owner}) not in (

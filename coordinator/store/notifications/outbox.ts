@@ -238,16 +238,6 @@ export const cancelClaimed = (
 ) =>
   endAttempt(sql, notification, coordinatorId, sql`state = 'cancelled', attempts = 0, last_error = ${said}`)
 
-/** An UNCONFIRMED or BLIND that is held, because a fault covers it (flow/incidents/fault-hold.ts). */
-export const isCoveredAlert = (sql: Sql, table = 'pages') =>
-  sql`(${sql(table)}.hold is not distinct from 'fault')`
-
-/** From now on, the claimed notification counts as being sent. */
-export async function endHold(sql: Sql, { id }: ClaimedNotification, facts: Alert): Promise<void> {
-  const stored = sql.json(storable(facts) as never)
-  await sql`update pages set hold = null, facts = ${stored} where id = ${id}`
-}
-
 /** The gateway queued it but cannot send it yet. It may go out at any time, so skip that gateway. */
 export async function noteQueued(
   sql: Sql,
@@ -295,7 +285,7 @@ export async function countQueued(sql: Sql, incidents: readonly Key[]): Promise<
     select w.id, (
       select count(*) from pages
       where customer_id = w.customer_id and incident_id = w.id and state = 'pending'
-        and kind in ('down', 'unconfirmed') and ${isToPerson(sql)} and not ${isCoveredAlert(sql)}) as count
+        and kind in ('down', 'unconfirmed') and ${isToPerson(sql)}) as count
     from ${keyTable(sql, incidents)}`
   const counts = new Map(rows.map(({ id, count }) => [id, count]))
   return (id) => counts.get(id) ?? 0
@@ -303,8 +293,7 @@ export async function countQueued(sql: Sql, incidents: readonly Key[]): Promise<
 
 /** Cancels queued alerts about an ended monitoring outage. Returns who needs a recovery notification. */
 export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Promise<Destination[]> {
-  const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'
-    and not ${isCoveredAlert(sql)}`
+  const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'`
   await changeNotifications(
     sql,
     sql`state = 'cancelled'`,

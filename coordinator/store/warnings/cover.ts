@@ -1,11 +1,15 @@
 /** Which faults cover which unconfirmed incidents (core/warnings/cover.ts). */
 
 import type { Person } from '../../core/access/signature.ts'
+import type { Destination } from '../../core/alerting/inputs.ts'
+import type { Uncovered } from '../../core/incidents/monitoring-outage.ts'
+import { isSystem } from '../../core/notifications/channels.ts'
 import type { UnconfirmedIncident } from '../../core/warnings/cover.ts'
 import { coveringKinds } from '../../core/warnings/kinds.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isDrained } from '../fleet/probes.ts'
-import { unevaluatedIncidents } from '../incidents/unconfirmed.ts'
+import { isBlindAt } from '../incidents/monitoring-outage.ts'
+import { unevaluatedIncidents, withdrawAsOperator } from '../incidents/unconfirmed.ts'
 import { isCovered, isRecent } from './covered.ts'
 import { columns, type StoredWarning } from './warnings.ts'
 
@@ -42,28 +46,49 @@ const isCoveredAt = (sql: Sql, address: string): Part => sql`(
   select ${isCovered(sql, mayReach(sql, address))}
   from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`
 
-export async function readCoverState(sql: Sql, incidentId: string, address: string) {
-  const [row] = await sql<{ is_unconfirmed: boolean; is_covered: boolean; in_maintenance: boolean }[]>`
-    select kind = 'unconfirmed' and resolved_at is null as is_unconfirmed,
-      ${isCoveredAt(sql, address)} as is_covered, exists (
-        select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and e.held)
-        as in_maintenance
-    from incidents i where id = ${incidentId}`
-  return row ?? { is_unconfirmed: false, is_covered: false, in_maintenance: false }
+/**
+ * The address has an UNCONFIRMED about `i`, sent or not, or a later BLIND or BLIND OVER has counted it. A
+ * relay's cap has an alert of its own.
+ */
+const isToldAt = (sql: Sql, address: string): Part => sql`(
+  i.cause#>>'{facts,code}' = 'relay_cap' or i.opened_at <= (
+    select max(created_at) from pages
+    where recipient = 'operator' and kind in ('blind', 'blind_resolved') and address = ${address}
+      and state <> 'cancelled')
+  or exists (
+    select from pages n
+    where n.incident_id = i.id and n.kind = 'unconfirmed' and n.recipient = 'operator'
+      and n.address = ${address} offset 0)) is true`
+
+/** A program gets every event, so no fault covers anything there. */
+export async function listUncovered(
+  sql: Sql,
+  { channel, address }: Pick<Destination, 'channel' | 'address'>,
+  { among, limit }: { among?: readonly string[]; limit: number },
+): Promise<Uncovered[]> {
+  if (among?.length === 0) return []
+  return await sql<Uncovered[]>`
+    select customer_id, id, ${isToldAt(sql, address)} as is_told
+    from ${unevaluatedIncidents(sql)} and ${among ? sql`id = any(${[...among]}::uuid[])` : sql`true`}
+      and ${isSystem(channel) ? sql`true` : sql`(covered_by is null or not ${isCoveredAt(sql, address)})`}
+    limit ${limit}`
 }
 
-/** `has_own`: the address has an UNCONFIRMED about it, sent or not. */
-export type Unevaluated = { customer_id: string; id: string; has_own: boolean }
-
-/** With `isUncovered`, only those that no fault covers at this address. */
-export const listUnevaluatedAt = (sql: Sql, address: string, isUncovered: boolean, limit: number) =>
-  sql<Unevaluated[]>`
-    select customer_id, id, exists (
-      select from pages n
-      where n.incident_id = i.id and n.kind = 'unconfirmed' and n.recipient = 'operator'
-        and n.address = ${address}) as has_own
-    from ${unevaluatedIncidents(sql)} and ${isUncovered ? sql`not ${isCoveredAt(sql, address)}` : sql`true`}
+/** Those that a fault has explained, and of which the address now knows nothing. */
+export const listLostCover = (sql: Sql, address: string, limit: number) =>
+  sql<{ customer_id: string; id: string; code: string }[]>`
+    select customer_id, id, code from ${unevaluatedIncidents(sql)} and covered_by is not null
+      and not ${isCoveredAt(sql, address)} and not ${isToldAt(sql, address)}
+      and not exists (select from fleet where ${isBlindAt(sql, address)})
     limit ${limit}`
+
+/** The acknowledgement was the fault's, so it ends with the cover. */
+export const withdrawFaultAcknowledgement = (sql: Sql, ids: readonly string[]) =>
+  withdrawAsOperator(
+    sql,
+    sql`i.id = any(${[...ids]}::uuid[]) and i.witnessed_at is null and not (
+      select ${isCovered(sql, sql`true`)} from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`,
+  )
 
 /** Those that the operator has yet to acknowledge. */
 export const listCoveredBy = (sql: Sql, faultId: string) =>

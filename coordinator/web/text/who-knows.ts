@@ -13,8 +13,6 @@ export function whoKnows(notifications: readonly Notification[]): { tone: Tone; 
     ({ state, delivery }) => state === 'accepted' && delivery !== 'failed' && delivery !== 'unanswered',
   )
   if (alerts.length === 0) return { tone: 'warn', text: 'Nobody has been alerted.' }
-  if (alerts.every(({ hold }) => hold?.reason === 'fault'))
-    return { tone: 'idle', text: 'The operator gets the fault that causes this.' }
   if (sent.length === 0)
     return alerts.every(
       ({ state, last_failure }) => ['pending', 'sending'].includes(state) && last_failure === null,

@@ -17,7 +17,8 @@ const begin = (regions?: string[], hasAccounts?: boolean) => beginSmall(host, re
 
 const fault = 'operator MAILSCOUT FAULT'
 const over = 'operator MAILSCOUT FAULT OVER'
-const uncovered = ['operator BLIND', ...Array(4).fill('operator UNCONFIRMED')]
+const blind = 'operator BLIND'
+const uncovered = [blind, ...Array(4).fill('operator UNCONFIRMED')]
 
 test('programs get the events of each probe and monitor, and the API ties them to their cause', async () => {
   const providers = await startChatProviders()
@@ -36,10 +37,7 @@ test('programs get the events of each probe and monitor, and the API ties them t
   expect((await open()).filter(({ part_of }) => part_of === id).map(({ kind }) => kind)).toEqual(
     Array(3).fill('probe'),
   )
-  const [held] = await story.admin`select incident_id from pages where state = 'pending'`
-  expect(JSON.stringify(await story.ask('GET', `incidents/${held?.incident_id}/escalation`))).not.toContain(
-    'retrying',
-  )
+  expect(await story.admin`select from pages where state = 'pending'`).toHaveLength(0)
   const { items } = await story.ask('GET', 'readiness')
   expect(items.find((one: Json) => one.id === 'offline_probes').finding).toMatch(/^All 3 probes lost/)
   causes.end()
@@ -60,9 +58,9 @@ test('a muted fault covers nothing, and sends no end', async () => {
   causes.begin('link')
   expect(await alerts(8)).toEqual([fault])
   await story.ask('POST', `findings/${(await shared()).id}/mute`, {})
-  expect(await alerts(2)).toEqual(uncovered)
+  expect(await alerts(2)).toEqual([blind])
   causes.end()
-  expect(await alerts(7)).toEqual(['operator BLIND OVER', ...Array(4).fill('operator CONFIRMED OK')])
+  expect(await alerts(7)).toEqual(['operator BLIND OVER'])
 })
 
 test('a destination whose fault was not delivered gets what it would have covered', async () => {
@@ -73,7 +71,7 @@ test('a destination whose fault was not delivered gets what it would have covere
   expect(await readOperatorNotification(story.admin)).toMatchObject({ state: 'accepted' })
   await story.admin`update pages set delivery = 'failed' where kind = 'fault'`
   expect(await readOperatorNotification(story.admin)).toMatchObject({ state: 'failed' })
-  expect(await alerts(2)).toEqual(uncovered)
+  expect(await alerts(2)).toEqual([blind])
 })
 
 test('a fault that is still in its delay leaves when the first UNCONFIRMED would have', async () => {
@@ -185,24 +183,15 @@ test('a destination that is added after the acknowledgement gets the fault, and 
   expect(await alerts(2)).toEqual([])
 })
 
-test('a held message stays held if the coordinator dies while it looks at it', async () => {
-  const { story, alerts, ...causes } = await begin()
-  causes.begin('link')
-  expect(await alerts(5)).toEqual([fault])
-  const claimed = await story.admin`
-    update pages set state = 'sending', attempts = 1, claimed_by = gen_random_uuid(), claimed_until = now()
-    where state = 'pending'`
-  expect(claimed.count).toBeGreaterThan(0)
-  expect(await alerts(2)).toEqual([])
-})
-
 test('a message whose cover cannot be read is sent', async () => {
   const { story, alerts, ...causes } = await begin()
   causes.begin('link')
   expect(await alerts(4)).toEqual([fault])
-  await story.admin`update incidents set covered_by = null, vantages = '{}'`
+  await story.admin`update incidents set covered_by = array[id]`
+  // Explaining them anew stores the fault in place of that id.
+  await story.admin`alter table incidents add constraint broken check (covered_by = array[id]) not valid`
+  onTestFinished(async () => void (await story.admin`alter table incidents drop constraint broken`))
   story.work.disabled.add('escalate').add('judge')
-  story.work.runJobs = async () => {}
   expect(new Set(await alerts(1))).toEqual(new Set(['operator UNCONFIRMED']))
 })
 
@@ -215,16 +204,11 @@ test("the forward mailbox's fault covers its monitors, and its repair blames no 
   expect(await alerts(8)).toEqual([over])
 })
 
-test('a held message does not keep an alert from an operator who is also the contact', async () => {
-  const { story, alerts, ...causes } = await begin()
-  await story.admin`update contact_methods set address = ${operatorPhone}`
+test('monitors that maintenance has hidden are one BLIND when their cover ends', async () => {
+  const { story, alerts, shared, ...causes } = await begin()
   causes.begin('link')
-  expect(await alerts(8)).toEqual([fault])
-  const [first] = await story.admin`
-    select m.target->>'host' as host from pages n join incidents i on i.id = n.incident_id
-    join monitors m on m.id = i.monitor_id where n.kind = 'unconfirmed' and m.kind = 'imap' limit 1`
-  await story.admin`update pages set due_at = now() + interval '1 hour' where state = 'pending'`
-  story.serverOf(first?.host).isUp = false
-  causes.end()
-  expect(await alerts(4)).toEqual(['operator DOWN', over])
+  expect(await alerts(18)).toEqual([fault])
+  await story.admin`update fleet set blind_spell = null`
+  await story.ask('POST', `findings/${(await shared()).id}/mute`, {})
+  expect(await alerts(2)).toEqual([blind])
 })

@@ -32,15 +32,4 @@ export const faultCoverMutants: Mutant[] = [
     why: 'The operator has been told about the monitors that a fault covers.',
     caughtBy: unexplained,
   },
-  {
-    name: 'held-alert-blocks-phone',
-    file: 'coordinator/store/notifications/claim.ts',
-    find: "isCoveredAlert(sql, 'earlier')",
-    replace: 'sql`false`',
-    why: 'A DOWN must not queue behind an UNCONFIRMED that waits on purpose.',
-    caughtBy: {
-      file,
-      test: 'a held message does not keep an alert from an operator who is also the contact',
-    },
-  },
 ]

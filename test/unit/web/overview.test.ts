@@ -51,10 +51,6 @@ test.each<[Partial<Notification>[], string]>([
   [[{ state: 'cancelled' }, { kind: 'acknowledged' }], 'Nobody has been alerted.'],
   [[{ state: 'pending' }], 'The alert is being sent.'],
   [[{ state: 'pending', last_failure: '503' }], 'The alert has reached nobody.'],
-  [
-    [{ kind: 'unconfirmed', state: 'pending', hold: { reason: 'fault', until: '' } }],
-    'The operator gets the fault that causes this.',
-  ],
   [[{ delivery: 'failed' }, { delivery: 'unanswered' }], 'The alert has reached nobody.'],
   [[{}, {}, { channel: 'ntfy' }, { contact_name: 'Ben', state: 'failed' }], 'Alerted Ann by SMS and ntfy.'],
   [
