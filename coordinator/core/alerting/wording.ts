@@ -69,7 +69,9 @@ function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): Inc
   return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
 }
 
+/** CONFIRMED OK would hide an outage that was confirmed meanwhile. */
 export function unconfirmedEnd(subject: IncidentSubject): IncidentAlert {
+  if (subject.incident.status === 'down') return endOf(subject, 'resolved')
   const failing_regions = regionsOf(subject.end?.votes.filter(sawFailure) ?? [])
   // An incident that lacked only results ends without votes.
   const isPartial = failing_regions.length > 0 || subject.incident.monitor_status === 'partial'

@@ -122,7 +122,7 @@ async function note(tx: Transaction, incidents: readonly Key[], who: Signature |
  */
 export async function postponeCustomerAlert(tx: Transaction, incident: Named, by: Person): Promise<boolean> {
   const { outage } = await lockMonitoringOutage(tx.sql)
-  const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
+  const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql, outage.told_ms) : []
   let isNew = incident.kind === 'unconfirmed' && (await postponeAsOperator(tx, incident, by))
   for (const other of others)
     if (other.id !== incident.id && (await postponeAsOperator(tx, other, by))) isNew = true

@@ -9,6 +9,7 @@ import type { Key } from '../../store/db/batch.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import {
   type AccountEvent,
+  type Background,
   listAccountEvents,
   listNeighbors,
   listSentAlerts,
@@ -58,14 +59,14 @@ export async function readAccount(
         events.flatMap((event) => (event.type === type ? { type, at_ms: event.at } : [])),
       ),
       team_alerted_ms: reader === 'customer' ? incident.team_alerted_at : null,
-      acknowledged: acknowledgementsOf(incident, background.unnamed),
+      acknowledged: acknowledgementsOf(incident, background),
       now_ms: background.now_ms,
     },
     zone,
   )
 }
 
-function acknowledgementsOf(incident: ReadIncident, unnamed: readonly string[]): Acknowledged[] {
+function acknowledgementsOf(incident: ReadIncident, { unnamed, put_off_ms }: Background): Acknowledged[] {
   const { acknowledged_at, acknowledged_by, team_acknowledged_at, team_acknowledged_by } = incident
   const all: Acknowledged[] = []
   if (team_acknowledged_at !== null)
@@ -81,5 +82,8 @@ function acknowledgementsOf(incident: ReadIncident, unnamed: readonly string[]):
       at_ms: acknowledged_at,
       by: unnamed.includes(incident.customer_id) ? null : acknowledged_by,
     })
+  // The incident shows that acknowledgement as its own only until the customer is alerted.
+  if (put_off_ms !== null && acknowledged_by !== 'operator')
+    all.push({ side: 'operator', at_ms: put_off_ms, by: 'operator' })
   return all
 }

@@ -8,9 +8,11 @@ import { only } from '../db/listing.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
 import type { ReadIncident } from './incidents.ts'
 
-type Background = {
+export type Background = {
   domain: string | null
   is_witnessed: boolean
+  /** When the operator acknowledged it while it was unconfirmed. */
+  put_off_ms: number | null
   /** The owners whose escalation was acknowledged with a key that has no name. */
   unnamed: string[]
   now_ms: number
@@ -21,7 +23,7 @@ export async function readBackground(sql: Sql, { customer_id, id }: ReadIncident
     await sql<Background[]>`
       select coalesce(i.domain,
           case when m.target_generation = 1 or i.resolved_at is null then ${namedDomain(sql)} end) as domain,
-        i.witnessed_at is not null as is_witnessed, clock_timestamp() as now_ms,
+        i.witnessed_at is not null as is_witnessed, i.put_off_at as put_off_ms, clock_timestamp() as now_ms,
         array(select owner_id::text from escalations where subject_id = i.id and acknowledged_by_unnamed_key)
           as unnamed
       from incidents i join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id

@@ -9,7 +9,10 @@ export const unevaluatedIncidents = (sql: Sql) => sql`
   incidents i where kind = 'unconfirmed' and resolved_at is null and exists (
     select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and not e.held)`
 
-/** Records that a quorum of independent locations sees failures, or with null that it no longer does. */
+/**
+ * Records that a quorum of independent locations sees failures, or with null that it no longer does. The
+ * operator's earlier acknowledgement was not about those failures, so it ends.
+ */
 export async function corroborateIncident(
   sql: Sql,
   incident: { customer_id: string; id: string },
@@ -24,6 +27,7 @@ export async function corroborateIncident(
   await sql`
     update incidents set witnessed_at = ${seen?.at_ms ?? null} ${evidence} ${since}
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
+  if (seen !== null) await withdrawAsOperator(sql, sql`i.id = ${incident.id}`)
 }
 
 /**
@@ -93,8 +97,9 @@ export async function withdrawAsOperator(sql: Sql, where: Part): Promise<void> {
     where put_off_at is not null and ${where}`
 }
 
-export const listUnevaluated = (sql: Sql) =>
+/** Those that a BLIND of that time stands for: failures that a quorum has seen since are news. */
+export const listUnevaluated = (sql: Sql, toldMs: number) =>
   sql<{ customer_id: string; id: string; monitor_id: string }[]>`
     select customer_id, id, monitor_id from ${unevaluatedIncidents(sql)} and put_off_at is null
-      and acknowledged_at is null
+      and acknowledged_at is null and (witnessed_at is null or witnessed_at <= ${toldMs})
     order by customer_id, id limit 10000`

@@ -90,11 +90,12 @@ export const withdrawFaultAcknowledgement = (sql: Sql, ids: readonly string[]) =
       select ${isCovered(sql, sql`true`)} from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`,
   )
 
-/** Those that the operator has yet to acknowledge. */
+/** Those that the operator has yet to acknowledge. A fault does not explain failures that a quorum sees. */
 export const listCoveredBy = (sql: Sql, faultId: string) =>
   sql<{ customer_id: string; id: string; monitor_id: string }[]>`
     select customer_id, id, monitor_id from ${unevaluatedIncidents(sql)}
-      and ${faultId}::uuid = any(covered_by) and put_off_at is null and acknowledged_at is null
+      and ${faultId}::uuid = any(covered_by) and witnessed_at is null
+      and put_off_at is null and acknowledged_at is null
     order by customer_id, id limit 10000`
 
 /** False if it is closed, or was acknowledged before. */

@@ -172,10 +172,10 @@ describe('an unconfirmed incident', () => {
   test('counts as one mail system until it is over', async () => {
     const id = await open('unconfirmed')
     expect(await countUnevaluatedSystems(stage.sql, customerId())).toBe(1)
-    expect(await listUnevaluated(stage.sql)).toEqual([{ ...stage.key, id }])
+    expect(await listUnevaluated(stage.sql, 0)).toEqual([{ ...stage.key, id }])
     await close(id)
     expect(await countUnevaluatedSystems(stage.sql, customerId())).toBe(0)
-    expect(await listUnevaluated(stage.sql)).toEqual([])
+    expect(await listUnevaluated(stage.sql, 0)).toEqual([])
   })
 
   test.each([
@@ -191,7 +191,7 @@ describe('an unconfirmed incident', () => {
     const putOff = () => acknowledgeAsOperator(stage.sql, { id })
     expect([await putOff(), await putOff()]).toEqual([true, false])
     expect(await read(id)).toMatchObject({ acknowledged_by, put_off_at: expect.any(Number) })
-    expect(await listUnevaluated(stage.sql)).toEqual([])
+    expect(await listUnevaluated(stage.sql, 0)).toEqual([])
   })
 
   test("can read from the operator's newest notification whether those are delivered", async () => {

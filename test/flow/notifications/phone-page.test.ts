@@ -381,7 +381,7 @@ describe('the operator', () => {
     await monitor.becomeUnconfirmed()
     const link = linkIn((await sendDue(monitor))[0])
     expect(await read(link)).toMatch(
-      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. .*Where/,
+      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts about the failures so far by an hour\. .*Where/,
     )
     await press(link, 'answer=have')
     expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'operator' }])

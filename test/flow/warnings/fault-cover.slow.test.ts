@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { readOperatorNotification } from '../../../coordinator/store/incidents/unconfirmed.ts'
 import { beginSmall } from '../../support/clocked/causes.ts'
-import { type Host, operatorPhone, startHost } from '../../support/clocked/host.ts'
+import { type Host, startHost } from '../../support/clocked/host.ts'
 import type { Json } from '../../support/coordinator/api.ts'
 import { startChatProviders } from '../../support/notifications/chat-providers.ts'
 

@@ -26,7 +26,7 @@ export function screenOfFault(fault: ReportedFault, shownCode: string): Screen {
     mark: 'MAILSCOUT FAULT',
     settled: acknowledged_ms === null ? null : `Acknowledged at ${shortTime(acknowledged_ms)}.`,
     facts: [`Since ${shortTime(since_ms)}, for ${howLong(Math.max(0, now_ms - since_ms))}.`, text],
-    have: acknowledged_ms === null ? 'Delays unconfirmed alerts to customers by an hour.' : null,
+    have: acknowledged_ms === null ? 'Records that you are investigating. Outages are still alerted.' : null,
     details: [[adviceTerm, [adviceOf(fault) ?? '']], code],
   }
 }

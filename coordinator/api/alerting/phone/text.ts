@@ -70,7 +70,7 @@ export function screenOf(story: Story): Screen {
 
 function effectOf({ link }: Story): string {
   if (link.kind === 'fleet') return 'Records in the incident log that you are investigating.'
-  if (link.is_operator) return 'Delays customer alerts by an hour.'
+  if (link.is_operator) return 'Delays customer alerts about the failures so far by an hour.'
   if (link.is_team) return "Stops the team's escalation. The customer's own goes on."
   return 'Stops the escalation: nobody else is alerted.'
 }
@@ -128,16 +128,20 @@ function fleetFacts(story: Story): string[] {
   ]
 }
 
+const postponedText = 'Customers are alerted an hour later if it lasts, and as usual of a new outage.'
+
 function acknowledgementOf(story: Story): string | null {
   const { link, incident, events } = story
   const noted = events.find(({ type }) => type === 'fleet_acknowledged')
   if (link.kind === 'fleet')
     return noted === undefined ? null : `You acknowledged this at ${time(noted.at, story)}.`
-  if (link.is_operator && story.put_off_ms !== null && incident.kind === 'unconfirmed')
-    return (
-      `Acknowledged at ${time(story.put_off_ms, story)}. Customers are alerted an hour later if it ` +
-      'lasts.'
-    )
+  if (link.is_operator && story.put_off_ms !== null) {
+    const since =
+      incident.kind === 'down'
+        ? 'The outage has been confirmed since, so the customer is alerted as usual.'
+        : postponedText
+    return `Acknowledged at ${time(story.put_off_ms, story)}. ${since}`
+  }
   if (incident.acknowledged_at === null) return null
   const by = incident.acknowledged_by ?? ''
   const nobody = link.is_team ? 'Nobody else on the team' : 'Nobody else'

@@ -149,11 +149,18 @@ function acknowledgerOf({ side, by }: Acknowledged): string {
 
 export function acknowledgementSentences(facts: AccountFacts, clock: Clock): string[] {
   const { acknowledged, alerts, team_alerted_ms, ending, is_past } = facts
-  if (acknowledged.length > 0)
-    return acknowledged
-      .toSorted((a, b) => a.at_ms - b.at_ms)
-      .map((one) => `${acknowledgerOf(one)} acknowledged the incident at ${clock.at(one.at_ms)}.`)
+  const sentences = acknowledged
+    .toSorted((a, b) => a.at_ms - b.at_ms)
+    .map((one) => {
+      const then = one.side === 'operator' ? ', while it was unconfirmed' : ''
+      return `${acknowledgerOf(one)} acknowledged the incident at ${clock.at(one.at_ms)}${then}.`
+    })
   const asksForIt = (alert: SentAlert) => isOut(alert) && !isNotice(alert) && alert.kind !== 'past'
-  if (is_past || !(alerts.some(asksForIt) || team_alerted_ms !== null)) return []
-  return [ending === null ? 'Nobody has acknowledged the incident yet.' : 'Nobody acknowledged the incident.']
+  const isAsked = !is_past && (alerts.some(asksForIt) || team_alerted_ms !== null)
+  if (!isAsked || acknowledged.some(({ side }) => side !== 'operator')) return sentences
+  const nobody = acknowledged.length > 0 ? 'Nobody else' : 'Nobody'
+  return [
+    ...sentences,
+    `${nobody} ${ending === null ? 'has acknowledged the incident yet' : 'acknowledged the incident'}.`,
+  ]
 }

@@ -41,8 +41,11 @@ export const holds = [
 ] as const
 export type Hold = (typeof holds)[number]
 
-/** `by` is null if the reader is not told who it was, or it has no name. */
-export type Acknowledged = { side: 'customer' | 'team'; at_ms: number; by: string | null }
+/**
+ * `by` is null if the reader is not told who it was, or it has no name. `operator`: while it was unconfirmed,
+ * which does not stop the escalation.
+ */
+export type Acknowledged = { side: 'customer' | 'team' | 'operator'; at_ms: number; by: string | null }
 
 export type AccountFacts = {
   code: string
