@@ -41,6 +41,9 @@ export type NotificationEntry = Destination & {
   /** If that was before `written_ms` (first-due.ts). */
   first_due_ms?: number | null
   sent_ms: number | null
+  /** It is pending, and is held or waits for a retry. */
+  is_stuck?: boolean
+  /** For display only. */
   error: string | null
 }
 

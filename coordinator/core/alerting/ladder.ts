@@ -46,6 +46,8 @@ export type LadderAlert = {
 export type LoggedAlert = Omit<LadderAlert, 'status'> & {
   state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
   delivery: DeliveryState | null
+  /** Including one that is under way. */
+  attempts: number
 }
 
 export type Rung = Pick<LadderAlert, 'kind' | 'step' | 'round' | 'at_ms'> & { recipients: LadderAlert[] }
@@ -67,8 +69,8 @@ export function withStatus(logged: LoggedAlert): LadderAlert {
   return { ...logged, status, error: status === 'failed' || status === 'retrying' ? logged.error : null }
 }
 
-function statusOf({ state, delivery, error }: LoggedAlert): AlertStatus {
-  if (state === 'pending' || state === 'sending') return error === null ? 'sending' : 'retrying'
+function statusOf({ state, delivery, attempts }: LoggedAlert): AlertStatus {
+  if (state === 'pending' || state === 'sending') return attempts > Number(state === 'sending') ? 'retrying' : 'sending'
   if (state !== 'accepted') return state
   return delivery === null || delivery === 'awaited' || delivery === 'missing' ? 'sent' : delivery
 }

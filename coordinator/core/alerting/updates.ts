@@ -59,10 +59,9 @@ function isOutdated(to: Addressee, members: readonly GroupMember[]): boolean {
   if (withPending('resolved', 'past').length > 0)
     return members.some((one) => isDown(one) && !believesDown(one.entries))
   const alerts = withPending('down', 'warning')
-  // A handover or a changed number cancels a message only if its delivery is failing.
-  const isStuck = ({ state, error }: NotificationEntry) => state === 'pending' && error !== null
+  // A handover or a changed number cancels a message only if it is held, or its delivery is failing.
   const isWanted = ({ subject, due, entries }: GroupMember) =>
-    subject.acknowledged === null && (due.has(to.address) || !entries.some(isStuck))
+    subject.acknowledged === null && (due.has(to.address) || !entries.some(({ is_stuck }) => is_stuck))
   return alerts.length > 0 && !alerts.some(isWanted)
 }
 

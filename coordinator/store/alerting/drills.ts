@@ -96,7 +96,7 @@ export type DrillMessageRow = LoggedAlert & { answered_ms: number | null }
 
 export const listDrillMessages = (sql: Sql, id: string) =>
   sql<DrillMessageRow[]>`
-    select 'down' as kind, p.step, p.round, p.channel, p.address, p.state, p.delivery,
+    select 'down' as kind, p.step, p.round, p.channel, p.address, p.state, p.delivery, p.attempts,
       coalesce(c.name, (select names->>p.address from drills where id = p.drill_id)) as name,
       p.last_error as error, coalesce(p.accepted_at, p.created_at) as at_ms, p.answered_at as answered_ms
     from pages p

@@ -19,7 +19,8 @@ export async function readLoggedAlerts(
         and ${rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`})
     select distinct on (p.kind, p.round, p.step, p.address) p.kind, p.round, p.step, p.channel, p.address,
       case when p.recipient = 'operator' then 'The operator' else c.name end as name,
-      m.state, m.delivery, m.last_error as error, coalesce(m.accepted_at, m.created_at) as at_ms,
+      m.state, m.delivery, m.attempts, m.last_error as error,
+      coalesce(m.accepted_at, m.created_at) as at_ms,
       (select count(distinct round)::int from own) as rounds
     from own p
     join pages m on m.id = coalesce(p.merged_into, p.id)

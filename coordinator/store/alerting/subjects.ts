@@ -155,7 +155,7 @@ export async function readLog(
         case when m.state <> 'accepted' then m.state when m.delivery = 'failed' then 'failed' else 'sent' end
           as state,
         p.created_at as written_ms, p.first_due_at as first_due_ms, m.accepted_at as sent_ms,
-        m.last_error as error
+        m.state = 'pending' and (m.hold is not null or m.attempts > 0) as is_stuck, m.last_error as error
       -- One index for each kind of subject. With "or", it would read all of the owner's notifications.
       from (
         select * from pages where incident_id = any(${ids}::uuid[])

@@ -39,7 +39,7 @@ type Record = {
   is_new: boolean
   wake_ms: number | undefined
 }
-type Queued = Pick<NotificationEntry, 'state' | 'written_ms' | 'sent_ms' | 'error'> & {
+type Queued = Pick<NotificationEntry, 'state' | 'written_ms' | 'sent_ms' | 'is_stuck' | 'error'> & {
   message: PlannedMessage
   owner: string
   due_ms: number
@@ -134,7 +134,7 @@ class Player {
     for (const id of plan.cancelled) {
       const queued = this.#outbox[Number(id)]
       if (queued?.state !== 'pending') throw new Error('the engine has cancelled what is not queued')
-      queued.state = 'cancelled'
+      Object.assign(queued, { state: 'cancelled', is_stuck: false })
     }
     for (const { subject, message_id } of plan.carried)
       this.#outbox[Number(message_id)]?.message.lines.push({ subject, kind: 'down' })
@@ -261,13 +261,14 @@ class Player {
     const log: NotificationEntry[] = []
     for (const [index, queued] of this.#outbox.entries()) {
       if (queued.owner !== owner) continue
-      const { message, state, written_ms, sent_ms, error, doubts } = queued
+      const { message, state, written_ms, sent_ms, is_stuck = false, error, doubts } = queued
       for (const { subject, kind } of message.lines)
         if (subject.id === subjectId)
           log.push({
             state,
             written_ms,
             sent_ms,
+            is_stuck,
             error,
             kind,
             message_id: String(index),
@@ -311,7 +312,7 @@ class Player {
     if (how === undefined || (how === 'unknown' && random.chance(0.5)))
       this.#played.arrivals.push({ ...message, at, written_ms, owner })
     if (how === undefined) {
-      Object.assign(queued, { state: 'sent', sent_ms: at })
+      Object.assign(queued, { state: 'sent', sent_ms: at, is_stuck: false })
       if (channel === 'voice') this.#calls.set(account, (this.#calls.get(account) ?? 0) + 1)
     } else {
       const pauseMs =
@@ -320,6 +321,7 @@ class Player {
           : retryInMs({ ...queued, channel, kind, age_ms: at - written_ms }, how === 'unknown')
       Object.assign(queued, {
         state: pauseMs === null ? 'failed' : 'pending',
+        is_stuck: pauseMs !== null,
         error: how,
         due_ms: at + (pauseMs ?? 0),
       })
