@@ -22,6 +22,7 @@ import { installationReview } from '../flow/warnings/installation.ts'
 import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
+import { forgetFormerDestinations } from '../store/notifications/former-destinations.ts'
 
 export type JobContext = WorkContext & SafetyNetContext & { retentionDays: number | null }
 
@@ -39,6 +40,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('comparing refused forwards', () => compareRefusals(database.system)),
     review('involving the team', () => involveTeam(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
+    review('forgetting former destinations', () => forgetFormerDestinations(database.system)),
     {
       name: 'looking for silent monitors',
       everyMs: checkIntervalMs(context.silenceMarginMs),

@@ -672,6 +672,20 @@ create table fleet (
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 
+create table former_destinations (
+  customer_id uuid not null,
+  id uuid not null,
+  is_operators boolean not null,
+  channel text not null,
+  address text not null,
+  primary key (customer_id, id),
+  foreign key (customer_id, id) references secrets(customer_id, id) on delete cascade
+);
+alter table former_destinations enable row level security, force row level security;
+create policy customer on former_destinations using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on former_destinations to mailscout_app;
+
 create table forward_refusals (
   customer_id uuid not null,
   monitor_id uuid primary key,
@@ -2303,9 +2317,11 @@ create function erasure_must_wait(e erasures) returns boolean language sql stabl
     or exists (select from findings
       where closed_at is null and customer_id <> e.id and is_about(facts, e.ids))
     or exists (select from pages where state in ('pending', 'sending') and merged_into is null and case
-      -- What still waits for the subject's own destinations is cancelled.
+      -- What still waits for the subject's own destinations is cancelled, once an end has had its chance.
       when contact_id = e.id or customer_id = e.id and recipient <> 'operator'
         then state = 'sending' and claimed_until > now()
+          or kind in ('resolved', 'unconfirmed_resolved', 'warning_cleared')
+            and created_at > now() - interval '2 minutes'
       else e.id in (about_id, operator_contact_id) and kind not in ('fleet', 'blind')
         or drill_id = any(e.ids) or is_about(facts, e.ids) or is_mentioned(facts, e.ids) end)
     -- The team is still to hear how the customer's incident has ended.

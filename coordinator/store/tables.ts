@@ -430,6 +430,13 @@ export type Tables = {
     silence_checked_at: number | null
     silence_checks: number
   }
+  former_destinations: {
+    customer_id: string
+    id: string
+    is_operators: boolean
+    channel: string
+    address: string
+  }
   forward_refusals: {
     customer_id: string
     monitor_id: string

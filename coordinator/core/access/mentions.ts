@@ -17,7 +17,7 @@ export type Links = {
   about_ids?: string[] | undefined
 }
 
-const erased = '[erased]'
+export const erased = '[erased]'
 const codeField =
   /(^|_)(type|kind|code|state|of|channel|urgency|outcome|stage|gateway|ids?|regions|mentions)$/
 /** A word that more have in common, such as a monitor's name "Mail", identifies none of them. */

@@ -19,11 +19,13 @@ import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
 import { readSuspension } from '../../store/access/suspension.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
+import { findUnendedWarnings } from '../../store/warnings/rows.ts'
 import { deleteWarnings } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
 import { pauseMonitor, resumeMonitor, suspendMonitor } from '../monitors/pause.ts'
 import { removeMonitor } from '../monitors/remove-monitor.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
+import { sendLastEnds } from '../warnings/last-ends.ts'
 
 const monitorsPerStep = 25
 /** A request waits for this many monitors. A worker handles the rest. */
@@ -75,12 +77,16 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
     else {
       if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, signature)
       await detachMonitor(sql, monitor)
+      await sendLastEnds({ ...context, sql }, await findUnendedWarnings(sql, customer_id, monitor.id))
       await deleteWarnings(sql, monitor.id)
     }
   }
   const last = monitors.at(-1)
   if (last !== undefined && found.length > monitors.length) return await advanceCustomerAction(sql, last)
-  if (action === 'delete' && (await deleteSomeFeatureRows(sql, customer_id))) return
-  if (action === 'delete') await deleteSetup(sql, customer_id)
+  if (action === 'delete') {
+    if (await deleteSomeFeatureRows(sql, customer_id)) return
+    await sendLastEnds({ ...context, sql }, await findUnendedWarnings(sql, customer_id, null))
+    await deleteSetup(sql, customer_id)
+  }
   await endCustomerAction(sql, customer_id)
 }

@@ -9,6 +9,7 @@ import {
   lockMessages,
   rewriteMessage,
 } from '../../store/access/erasures.ts'
+import { forgetFormerDestinations } from '../../store/notifications/former-destinations.ts'
 import type { Transaction } from '../context.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 
@@ -27,5 +28,8 @@ async function eraseSome({ sql }: Transaction, { id }: { id: string }): Promise<
     // An SMS shortens names in many ways, so its text cannot be searched for them.
     await rewriteMessage(sql, message.id, facts, storedTextOf(facts, message.channel))
   }
-  if (is_done) await announceErased(sql, id)
+  if (!is_done) return
+  // Without its address in the log, an erased destination is owed nothing.
+  await forgetFormerDestinations(sql)
+  await announceErased(sql, id)
 }

@@ -7,6 +7,7 @@ import { ownKindOf } from '../../core/warnings/kinds.ts'
 import { isOpeningDue } from '../../core/warnings/notify.ts'
 import { factsOfFault } from '../../core/warnings/shared-faults.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
+import { listFormerlyWarned } from '../../store/notifications/former-destinations.ts'
 import { readOperatorOpenings, readWarned } from '../../store/warnings/notifications.ts'
 import type { Transaction } from '../context.ts'
 import { operatorsOf } from '../notifications/operators.ts'
@@ -51,14 +52,15 @@ export const operatorAudience = (tx: Transaction, warning: Warning, nowMs: numbe
   },
 })
 
-/** Those who got the opening, as far as they still exist. The end goes to them. */
+/** Those who got the opening, if they still exist or are programs. The end goes to them. */
 export async function warnedOf(tx: Transaction, warning: Warning): Promise<Recipient[]> {
-  const [contacts, openings] = await Promise.all([
+  const [contacts, openings, former] = await Promise.all([
     readWarned(tx.sql, warning),
     readOperatorOpenings(tx.sql, warning),
+    listFormerlyWarned(tx.sql, warning.id),
   ])
   const operators = openings.flatMap(({ address, customer_id }) =>
     operatorsOf(tx).flatMap((one) => (one.address === address ? { ...one, owner_id: customer_id } : [])),
   )
-  return [...contacts, ...operators]
+  return [...former, ...contacts, ...operators]
 }

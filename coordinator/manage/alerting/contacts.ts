@@ -74,6 +74,7 @@ export async function changeContact(
   if (methods !== undefined) await reviewAfterEdit(sql, customer_id)
   const external_id = await takeExternalId(sql, actor, 'contacts', before, change.external_id)
   const contact = { ...before, ...change, external_id, methods: methods ?? before.methods }
+  await dropUnreadable(tx, before, known)
   await replaceContact(sql, contact)
   await saveSecrets(tx, customer_id, methods ?? [])
   await enableChanged(sql, customer_id, methods ?? [], known)
@@ -93,11 +94,20 @@ export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise
   ]
   if (users.length > 0)
     throw new MailscoutError('CONFLICT', `The contact is used by ${users.join(', ')}: remove it there first`)
+  await dropUnreadable(tx, contact, await openMethods(tx, contact))
   await deleteContact(tx.sql, contact.customer_id, id)
   await followOwnContact(tx, actor, contact, [])
   const { name, external_id } = contact
   await audit(tx, actor, 'contact.delete', contact, { name, ...(external_id && { external_id }) })
 }
+
+/** Such a secret can send no end. If it were kept for one, its key would go on being reported as missing. */
+const dropUnreadable = ({ sql }: Tx, { customer_id }: ContactRow, methods: readonly KnownDestination[]) =>
+  deleteSecrets(
+    sql,
+    customer_id,
+    methods.flatMap(({ id, destination }) => (destination === null ? id : [])),
+  )
 
 const lockedContact = (sql: Sql, actor: Actor, id: string): Promise<ContactRow> =>
   readLocked(

@@ -8,7 +8,7 @@ import { type StoredSettings, sealSetting } from '../../settings/stored.ts'
 import { announce } from '../../store/db/announce.ts'
 import { lockSettings, saveSetting } from '../../store/settings/settings.ts'
 import type { Actor, Tx } from '../actor.ts'
-import { enableChanged, type ReadDestination } from '../notifications/destinations.ts'
+import { enableChanged, type ReadDestination, retireRemoved } from '../notifications/destinations.ts'
 import { readStored } from '../settings/settings.ts'
 
 /** Call this when a contact's methods are saved, and with no methods when it is deleted. */
@@ -44,5 +44,6 @@ export async function copyToOperator(
   for (const [name, value] of Object.entries(changed))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, value))
   await enableChanged(tx.sql, null, methods, before.operator_destinations)
+  await retireRemoved(tx, methods, before.operator_destinations)
   await announce(tx.sql, 'settings')
 }

@@ -6,15 +6,24 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import type { Destination, FieldName } from '../../channels/channel.ts'
 import { literalRefusal, type Refusal } from '../../channels/http/network.ts'
 import { channels } from '../../channels/kinds.ts'
-import { isMasked, type ShownDestination, shownOf, urlOf } from '../../channels/stored-destination.ts'
+import {
+  hasSecrets,
+  isMasked,
+  type ShownDestination,
+  shownOf,
+  urlOf,
+} from '../../channels/stored-destination.ts'
 import { callError, numberOf } from '../../channels/voice/account.ts'
 import { newSigningSecret } from '../../channels/webhook/channel.ts'
 import type { NewDestination } from '../../contract/notifications/destinations.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { Country } from '../../core/notifications/sms/phone-numbers.ts'
+import type { StoredDestination } from '../../settings/stored.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { enableDestination } from '../../store/notifications/destinations.ts'
+import { retireOperatorDestination } from '../../store/notifications/former-destinations.ts'
 import { closeWarningsOf } from '../../store/warnings/warnings.ts'
-import type { ManageContext } from '../actor.ts'
+import type { ManageContext, Tx } from '../actor.ts'
 import { type FieldError, fieldError, RequestError } from '../errors.ts'
 import { refusalError } from './refused-urls.ts'
 
@@ -79,6 +88,23 @@ export async function enableChanged(
     if (before.some((known) => isDeepStrictEqual(known.destination, destination))) continue
     const state = await enableDestination(sql, { customer_id, address })
     if (state !== undefined) await closeWarningsOf(sql, 'destination', [state.id], 'destination_changed')
+  }
+}
+
+/** Call this when the operator's destinations are saved. A removed one may still be owed an end. */
+export async function retireRemoved(
+  tx: Tx,
+  destinations: readonly ShownDestination[],
+  before: readonly StoredDestination[],
+): Promise<void> {
+  for (const one of before) {
+    if (!hasSecrets(one.destination) || destinations.some(({ address }) => address === one.address)) continue
+    const name = { customer_id: teamId, id: uuidv7(tx.runtime) }
+    await retireOperatorDestination(
+      tx.sql,
+      one,
+      tx.secretKeys().encrypt(name, JSON.stringify(one.destination)),
+    )
   }
 }
 

@@ -42,7 +42,12 @@ import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import { readAccountSecret, showAccount, showMailAccount } from '../access/account-login.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
-import { enableChanged, type ReadDestination, readDestinations } from '../notifications/destinations.ts'
+import {
+  enableChanged,
+  type ReadDestination,
+  readDestinations,
+  retireRemoved,
+} from '../notifications/destinations.ts'
 import { refusalError } from '../notifications/refused-urls.ts'
 
 type Change = Static<typeof SettingsChange>
@@ -91,6 +96,7 @@ export async function changeSettings(
   if (before.operator_contact_id !== null && !isDeepStrictEqual(was, is))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
+  await retireRemoved(tx, { ...before, ...changed }.operator_destinations, before.operator_destinations)
   await afterAccountChanges(tx, before, { ...before, ...changed })
   await noteNamedDomains(
     tx.sql,

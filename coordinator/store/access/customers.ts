@@ -6,6 +6,7 @@ import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/list
 import type { Narrowed } from '../db/narrowed.ts'
 import { customerHasLabels } from '../monitors/labels.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { retireMethods } from '../notifications/former-destinations.ts'
 import { revokeReportersOf } from '../reporters/reporters.ts'
 import type { Tables } from '../tables.ts'
 import { deleteAccounts } from './accounts.ts'
@@ -115,9 +116,7 @@ export async function detachMonitor(sql: Sql, { customer_id, id }: MonitorKey): 
 
 /** Removes what else was set up for a deleted customer, once all its monitors are detached. */
 export async function deleteSetup(sql: Sql, id: string): Promise<void> {
-  await sql`
-    delete from secrets
-    where customer_id = ${id} and id in (select id from contact_methods where customer_id = ${id})`
+  await retireMethods(sql, id, sql`true`)
   for (const table of [
     'escalation_policies',
     'schedules',

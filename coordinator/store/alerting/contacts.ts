@@ -4,6 +4,7 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import { type DestinationProblem, disabledReason, failingReason } from '../notifications/destinations.ts'
+import { retireMethods } from '../notifications/former-destinations.ts'
 import { methodAnsweredAt } from '../notifications/sms-way.ts'
 import type { Tables } from '../tables.ts'
 
@@ -58,14 +59,8 @@ export async function replaceContact(sql: Sql, contact: ContactRow): Promise<voi
   await insertMethods(sql, contact, methods)
 }
 
-async function deleteMethods(sql: Sql, { customer_id, id }: ContactKey, kept: string[]): Promise<void> {
-  await sql`
-    with removed as (
-      delete from contact_methods
-      where customer_id = ${customer_id} and contact_id = ${id} and id <> all(${kept}::uuid[])
-      returning id)
-    delete from secrets where customer_id = ${customer_id} and id in (select id from removed)`
-}
+const deleteMethods = (sql: Sql, { customer_id, id }: ContactKey, kept: string[]): Promise<void> =>
+  retireMethods(sql, customer_id, sql`contact_id = ${id} and id <> all(${kept}::uuid[])`)
 
 async function insertMethods(sql: Sql, contact: ContactKey, methods: ContactMethod[]): Promise<void> {
   for (const { id, kind, address, options } of methods)

@@ -62,6 +62,13 @@ export const findMonitorWarnings = (sql: Sql, ids: string[]): Promise<MonitorWar
 export const findWarnings = (sql: Sql, whose: Whose, ids: string[]): Promise<WarningRow[]> =>
   sql<WarningRow[]>`${warningRows(sql, whose, subjectTypes)} and f.id = any(${ids}::uuid[])`
 
+/** The warnings whose end is still to be sent: of one monitor, or else of the customer's other subjects. */
+export const findUnendedWarnings = (sql: Sql, customerId: string, monitorId: string | null) =>
+  sql<WarningRow[]>`
+    ${warningRows(sql, null, subjectTypes)} and f.customer_id = ${customerId} and f.notified
+      and ${monitorId === null ? sql`f.monitor_id is null` : sql`f.monitor_id = ${monitorId}`}
+    order by f.id`
+
 export const findWarning = async (sql: Sql, whose: Whose, id: string): Promise<WarningRow | undefined> =>
   (await findWarnings(sql, whose, [id]))[0]
 
