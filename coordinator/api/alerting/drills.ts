@@ -52,7 +52,7 @@ function addStart(app: ApiServer, context: ApiContext): void {
           messages: messages.map((message) => showMessage({ ...message, answered_ms: null }, drill)),
           silent_steps,
           duration_s: Math.round((drill.ends_ms - drill.started_ms) / secondMs),
-          refusal: (await refusalOf(sql, plan))?.message ?? null,
+          refusal: (await refusalOf({ ...context, sql }, plan))?.message ?? null,
         }
       }),
   )

@@ -2,7 +2,7 @@
 
 import { dayMs, utcMinute } from '../../../common/durations.ts'
 import type { ErrorCode } from '../../../common/errors.ts'
-import type { ChannelKind } from '../notifications/channels.ts'
+import { type ChannelKind, channelNames } from '../notifications/channels.ts'
 import { type Drill, statusOfDrill } from './drill.ts'
 
 /** The daily limits are per owner. `destinations` counts each step's anew. */
@@ -15,25 +15,32 @@ export type DrillRefusal = { code: ErrorCode; message: string; again_ms?: number
 type Facts = {
   /** The owner's drills that run or began within a day, newest first. */
   earlier: readonly CountedDrill[]
-  message_count: number
+  /** Of each planned message. */
+  channels: readonly ChannelKind[]
+  /** Those whose gateway or account has not been set up. */
+  unusable: readonly ChannelKind[]
   is_suspended: boolean
   /** Null for the team, which has no service level. */
   sms_left: number | null
 }
 
 export function drillRefusal(drill: CountedDrill, facts: Facts): DrillRefusal | null {
-  const { earlier, message_count, sms_left } = facts
+  const { earlier, channels, unusable, sms_left } = facts
   const nowMs = drill.started_ms
   if (facts.is_suspended)
     return { code: 'CONFLICT', message: 'The customer is suspended, so nobody is alerted' }
   const running = earlier.filter((one) => statusOfDrill(one, nowMs) === 'running')
   if (running.some((one) => one.escalation_policy_id === drill.escalation_policy_id))
     return { code: 'CONFLICT', message: 'A drill of this policy is running: stop it, or wait for its end' }
-  if (message_count === 0)
+  if (channels.length === 0)
     return {
       code: 'CONFLICT',
       message: 'This policy would alert nobody now: check its contacts, and who is on call',
     }
+  if (channels.every((channel) => unusable.includes(channel))) {
+    const names = [...new Set(channels)].map((channel) => channelNames[channel]).join(' or ')
+    return { code: 'CONFLICT', message: `This policy would reach nobody: alerts by ${names} are not set up` }
+  }
   const today = earlier.filter(({ started_ms }) => started_ms > nowMs - dayMs)
   const oldest = today[drillLimits.perDay - 1]
   if (oldest !== undefined) return tooOften(`${drillLimits.perDay} drills`, oldest)

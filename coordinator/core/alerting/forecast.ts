@@ -18,11 +18,11 @@ export type Forecast = { state: LadderState; alerts: LadderAlert[]; continues: b
 /** Beyond the longest wait that a policy can have, which is that of its reminder. */
 const horizonMs = 8 * dayMs
 
-/** Predicts the alerts up to the first alert of the next round, because the rest repeats. */
+/** Predicts the alerts up to the first of the next round, because the rest repeats, or up to a drill's end. */
 export function forecast(start: RunInput, subject: AlertSubject, runs = runsMax(start)): Forecast {
   const state = stateOf(start, subject)
   const round = subject.progress.last?.round ?? 0
-  const untilMs = start.now_ms + horizonMs
+  const untilMs = subject.drill?.ends_ms ?? start.now_ms + horizonMs
   const alerts: LadderAlert[] = []
   let input = { ...start, subjects: start.subjects.map((one) => withQueueSent(one, start.now_ms)) }
   for (let left = runs; left > 0; left--) {

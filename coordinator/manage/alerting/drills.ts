@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import type { NewDrill as Wanted } from '../../contract/alerting/drills.ts'
 import { personOf } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -12,6 +13,7 @@ import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import type { LadderAlert } from '../../core/alerting/ladder.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import { drillCodeOf } from '../../core/incidents/code.ts'
+import { isConsole } from '../../core/notifications/sms/delivery.ts'
 import { endDrill } from '../../flow/alerting/drills.ts'
 import { readPeople } from '../../flow/alerting/people.ts'
 import { readSuspension } from '../../store/access/suspension.ts'
@@ -104,7 +106,10 @@ async function findDrilled(sql: Sql, actor: Actor, wanted: Wanted) {
   return { policy: await policyWith(id), name }
 }
 
-export async function refusalOf(sql: Sql, { drill, messages }: DrillPlan): Promise<DrillRefusal | null> {
+export async function refusalOf(tx: Tx, { drill, messages }: DrillPlan): Promise<DrillRefusal | null> {
+  const { sql, settings, setup } = tx
+  // In the demo, a printed SMS counts as sent.
+  const lacksGateway = settings.gateways.every(isConsole) && !setup?.isDemo
   const { customer_id } = drill
   const [suspension, earlier, sms_left] = await Promise.all([
     readSuspension(sql, customer_id),
@@ -115,7 +120,8 @@ export async function refusalOf(sql: Sql, { drill, messages }: DrillPlan): Promi
     earlier,
     sms_left,
     is_suspended: suspension !== undefined,
-    message_count: messages.length,
+    channels: messages.map(({ channel }) => channel),
+    unusable: [...channelsWithoutAccount(settings), ...(lacksGateway ? (['sms'] as const) : [])],
   })
 }
 
@@ -124,7 +130,7 @@ export async function startDrill(tx: Tx, actor: Actor, wanted: Wanted): Promise<
   const plan = await planDrill(tx, actor, wanted)
   const { id, customer_id, name, escalation_policy_id, max_wait_s, sms, calls } = plan.drill
   await lockDrills(sql, customer_id)
-  const refusal = await refusalOf(sql, plan)
+  const refusal = await refusalOf(tx, plan)
   if (refusal !== null) return refusal
   await insertDrill(sql, plan.drill, plan.messages, personOf(actor).id)
   await openEscalation(sql, { customer_id, id, monitor_id: null }, customer_id)

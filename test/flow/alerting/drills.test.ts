@@ -73,6 +73,51 @@ test('the preview says who is woken when and what it costs, and sends nothing', 
   expect([await phones.sentAfter(600), (await phones.must('GET', 'drills')).data]).toEqual([[], []])
 })
 
+describe('with somebody who comes on call only after its end', () => {
+  /** Alice is on call for an hour, which begins in three hours. */
+  async function withSchedule(isBobNext: boolean) {
+    const drilled = await policy()
+    const { customerId: customer_id, contactId, policyId } = drilled.monitor
+    const timeIn = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16)
+    const { id } = await phones.must('POST', 'schedules', {
+      customer_id,
+      name: 'Office hours',
+      time_zone: 'UTC',
+      rotation: 'weekly',
+      contact_ids: [contactId],
+      start_date: '2020-01-06',
+      handover_time: '00:00',
+      hours: { days: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'], from: timeIn(3), to: timeIn(4) },
+    })
+    const bob = { after_s: 300, contact_ids: [drilled.bobsId] }
+    const steps = [{ after_s: 0, schedule_ids: [id] }, ...(isBobNext ? [bob] : [])]
+    await phones.must('PATCH', `escalation-policies/${policyId}`, { steps })
+    return drilled
+  }
+
+  test('a drill that has nobody else does not start', async () => {
+    const { preview, tryToStart } = await withSchedule(false)
+    const refusal = expect.stringMatching(/would alert nobody/)
+    expect(await preview()).toMatchObject({ messages: [], sms: 0, silent_steps: [0], refusal })
+    expect(await tryToStart()).toMatchObject({ status: 409, body: { detail: refusal } })
+  })
+
+  test('neither the preview nor the running drill lists that person', async () => {
+    const { preview, start } = await withSchedule(true)
+    expect(await preview()).toMatchObject({ messages: [{ name: 'Bob' }], sms: 1, silent_steps: [0] })
+    const { read } = await start()
+    await phones.sentAfter()
+    expect((await read()).messages).toMatchObject([{ name: 'Bob', status: 'sent' }])
+  })
+})
+
+test('a drill does not start if none of its channels is set up', async () => {
+  const { monitor, addMethod, tryToStart } = await policy()
+  await phones.api.admin`delete from contact_methods where customer_id = ${monitor.customerId}`
+  await addMethod(monitor.contactId, 'email', 'alice@example.com')
+  expect((await tryToStart()).body.detail).toMatch(/would reach nobody.* e-mail/)
+})
+
 test('the second person gets it, acknowledges on the page, and the result shows that', async () => {
   const { monitor, start } = await policy()
   const { id, read } = await start({ max_wait_s: 60 })
