@@ -97,3 +97,13 @@ export function changedGateways(stored: readonly Entry[], typed: readonly Entry[
   const known = stored.map(textOf)
   return typed.filter((one) => one.kind !== 'console' && !known.includes(textOf(one))).map(nameOf)
 }
+
+/** A number gets only a few tests a day, so those that are proven are left out if another needs one. */
+export function gatewaysToTest<G extends { name: string; kind: string; status?: string | null }>(
+  gateways: readonly G[],
+  changed: readonly string[],
+): G[] {
+  const real = gateways.filter(({ kind }) => kind !== 'console')
+  const unproven = real.filter(({ name, status }) => changed.includes(name) || status !== 'proven')
+  return unproven.length > 0 ? unproven : real
+}

@@ -4,7 +4,7 @@ import type { TestMessage } from '../../../coordinator/web/api/resources.ts'
 import { jsonObject } from '../../../coordinator/web/forms/typed.ts'
 import { testMessageText } from '../../../coordinator/web/text/destinations.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
-import { gatewayFieldText } from '../../../coordinator/web/text/gateways.ts'
+import { gatewayFieldText, gatewaysToTest } from '../../../coordinator/web/text/gateways.ts'
 
 test.each([
   ['accepted', '200 ok', 'good', 'Accepted: 200 ok'],
@@ -35,3 +35,13 @@ test('only a JSON object is parsed: a body may also be a template', () =>
     '42',
     'null',
   ]))
+
+test.each<[string, string[], string[], string[]]>([
+  ['the one whose test was not answered', ['proven', 'unanswered'], [], ['1']],
+  ['the one that has changed', ['proven', 'proven'], ['0'], ['0']],
+  ['all, if none needs it more', ['proven', 'proven'], [], ['0', '1']],
+])('Save and test tests %s', (_, statuses, changed, tested) => {
+  const gateways = statuses.map((status, index) => ({ name: String(index), kind: 'http', status }))
+  const printing = { name: 'console', kind: 'console', status: null }
+  expect(gatewaysToTest([...gateways, printing], changed).map(({ name }) => name)).toEqual(tested)
+})

@@ -1,4 +1,4 @@
-/** The SMS gateways. One that is added or changed is tried as it is saved, so a mistake shows at once. */
+/** The SMS gateways. Saving them also tests them, so a mistake shows at once. */
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { ApiError } from '../../api/problem.ts'
 import type { Forms, Settings } from '../../api/resources.ts'
@@ -13,7 +13,7 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { TestSms } from '../../parts/test-sms.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { changedGateways, gatewayTitle, gatewayTones } from '../../text/gateways.ts'
+import { changedGateways, gatewaysToTest, gatewayTitle, gatewayTones } from '../../text/gateways.ts'
 import { GatewayFields, gatewayErrors } from './gateway-fields.tsx'
 import { Locked } from './locked.tsx'
 import type { DetailsProps, Section } from './section.ts'
@@ -33,8 +33,9 @@ export const smsGateways: Section = {
 const ownPhoneOf = ({ operator_phone, operator_destinations }: Settings): string =>
   operator_phone ?? operator_destinations.find(({ kind }) => kind === 'sms')?.address ?? ''
 
+const sends = (gateways: unknown) => ((gateways ?? []) as Values[]).some(({ kind }) => kind !== 'console')
+
 function gatewayCosts(settings: Settings, { sms_gateways: after }: Values): Cost[] {
-  const sends = (gateways: unknown) => ((gateways ?? []) as Values[]).some(({ kind }) => kind !== 'console')
   if (after === undefined || !sends(settings.sms_gateways) || sends(after)) return []
   return [
     {
@@ -62,7 +63,7 @@ function Body({ settings: loaded, reload }: DetailsProps) {
   const check = (values: Values, forms: Forms) => {
     changed.current = changedGateways(settings.sms_gateways, (values.sms_gateways ?? []) as Values[])
     const errors = gatewayErrors(values, forms)
-    if (changed.current.length === 0 || address !== '') return errors
+    if (!sends(values.sms_gateways) || address !== '') return errors
     setPhoneError(noPhone)
     return [...errors, noPhone]
   }
@@ -71,11 +72,8 @@ function Body({ settings: loaded, reload }: DetailsProps) {
     session.reload()
     reload()
     const { data } = await session.api.get('/sms-gateways')
-    const due = data.filter(
-      ({ name, status }) =>
-        changed.current.includes(name) || ['untested', 'refusing', 'lost'].includes(status ?? ''),
-    )
-    if (due.length === 0 || address === '') return location.assign(settingsHref())
+    const due = gatewaysToTest(data, changed.current)
+    if (due.length === 0) return location.assign(settingsHref())
     waiting.current = new Set(due.map(({ name }) => name))
     setRounds(new Map([...rounds, ...due.map(({ name }) => [name, (rounds.get(name) ?? 0) + 1] as const)]))
     reloadGateways()
