@@ -2719,6 +2719,20 @@ begin
 end
 $$;
 
+create function test_received_at(phone text) returns timestamptz language plpgsql as $$
+declare
+  reader constant text := coalesce(current_setting('app.customer', true), '');
+  sent_at timestamptz;
+begin
+  perform set_config('app.customer', '*', true);
+  select created_at into sent_at from sms_tests
+  where address = phone and arrived and (customer_id is null or reader in ('*', customer_id::text))
+  order by id desc limit 1;
+  perform set_config('app.customer', reader, true);
+  return sent_at;
+end
+$$;
+
 create function time_of_id(id uuid) returns timestamptz language sql immutable parallel safe as $$
   select to_timestamp(('x' || encode(substr(uuid_send(id), 1, 6), 'hex'))::bit(48)::int8 / 1000.0)
 $$;

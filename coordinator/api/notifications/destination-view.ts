@@ -19,6 +19,7 @@ export function showDestination(
     failing_reason = null,
     new_secret = null,
     answered_ms = null,
+    test_received_ms = null,
   } = method
   return {
     id,
@@ -33,6 +34,7 @@ export function showDestination(
         : `is disabled after the response: ${disabled_reason}`,
     ...(kind === 'sms' ? {} : { disabled: disabled_reason !== null }),
     ...(answered_ms !== null && { answered_at: isoTime(answered_ms) }),
+    ...(test_received_ms !== null && { test_received_at: isoTime(test_received_ms) }),
   }
 }
 

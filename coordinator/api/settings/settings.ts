@@ -12,7 +12,7 @@ import { changeSettings, readStored, type SavedSettings, variables } from '../..
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
-import { readOperatorAnswers } from '../../store/notifications/sms-way.ts'
+import { readOperatorAnswers, readReceivedTests } from '../../store/notifications/sms-way.ts'
 import { lockSettings } from '../../store/settings/settings.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -30,11 +30,11 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const smtp = environment.smtp ?? stored.smtp
     const { builtIn } = context.setup
     const problems = await problemsOfOperator(sql)
-    const answers = await readOperatorAnswers(
-      sql,
-      settings.operator.map(({ address }) => address),
-    )
+    const addresses = [...settings.operator, ...stored.operator_destinations].map(({ address }) => address)
+    const answers = await readOperatorAnswers(sql, addresses)
+    const received = await readReceivedTests(sql, addresses)
     const phoneAnsweredMs = answers.get(environment.operator_phone ?? '')
+    const phoneReceivedMs = received.get(environment.operator_phone ?? '')
     const outlets = {
       gateways: settings.gateways,
       network: settings.network,
@@ -60,7 +60,12 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       rdap_bootstrap_url: environment.rdap_bootstrap_url ?? stored.rdap_bootstrap_url,
       operator_destinations: stored.operator_destinations.map((one) =>
         showDestination(
-          { ...one, ...problems.get(one.address), answered_ms: answers.get(one.address) ?? null },
+          {
+            ...one,
+            ...problems.get(one.address),
+            answered_ms: answers.get(one.address) ?? null,
+            test_received_ms: received.get(one.address) ?? null,
+          },
           outlets,
         ),
       ),
@@ -81,7 +86,10 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const { built_in_probe: _, locked: __, ...editable } = shown
     const operator_destinations = shownMethods(stored.operator_destinations)
     const answered = phoneAnsweredMs !== undefined && { operator_phone_answered_at: isoTime(phoneAnsweredMs) }
-    return { ...shown, ...answered, etag: etagOf({ ...editable, operator_destinations }) }
+    const tested = phoneReceivedMs !== undefined && {
+      operator_phone_test_received_at: isoTime(phoneReceivedMs),
+    }
+    return { ...shown, ...answered, ...tested, etag: etagOf({ ...editable, operator_destinations }) }
   }
 
   app.get(

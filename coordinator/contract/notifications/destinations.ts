@@ -38,6 +38,12 @@ const answered_at = field(
   'When a notification to it was last answered by its link, a reply or a key press. Absent if none was',
   '2026-10-05T08:40:41.002Z',
 )
+const test_received_at = field(
+  Time,
+  '`sms`: when the latest test SMS that arrived at this number was sent, also as the test of a gateway or of ' +
+    'another contact. Absent if none has',
+  '2026-10-05T08:40:12.417Z',
+)
 const monthly_test = Type.Optional(
   field(Truth, 'Send it a test alert every 30 days, on a working day. Default: false', false),
 )
@@ -55,6 +61,7 @@ export const NewDestination = query({
   notice: Type.Optional(field(notice, `As in a response${ignored}`)),
   disabled: Type.Optional(field(disabled, `As in a response${ignored}`)),
   answered_at: Type.Optional(field(answered_at, `As in a response${ignored}`)),
+  test_received_at: Type.Optional(field(test_received_at, `As in a response${ignored}`)),
 })
 
 export const ShownDestination = Type.Object({
@@ -68,6 +75,7 @@ export const ShownDestination = Type.Object({
   notice,
   disabled: Type.Optional(disabled),
   answered_at: Type.Optional(answered_at),
+  test_received_at: Type.Optional(test_received_at),
 })
 
 nameSchemas({ ContactMethod: ShownDestination, NewContactMethod: NewDestination, Channel: kind })

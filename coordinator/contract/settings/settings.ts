@@ -197,6 +197,13 @@ const readOnly = {
       '2026-10-05T08:40:41.002Z',
     ),
   ),
+  operator_phone_test_received_at: Type.Optional(
+    field(
+      Time,
+      'When the latest test SMS that arrived at `operator_phone` was sent. Read-only',
+      '2026-10-05T08:40:12.417Z',
+    ),
+  ),
   locked: Type.Object(
     {
       sms_gateways: field(orNull(Variable), 'The variable that sets the gateways; null if none does', null),

@@ -6,8 +6,8 @@ export const testsPerCustomerMax = 100
 /** Limited across all customers, because the recipient may not have agreed to them. Some also cost money. */
 export const testsPerAddressMax: Partial<Record<ChannelKind, number>> = { sms: 3, email: 10, voice: 3 }
 export const testCallsPerCustomerMax = 10
-/** Includes attempts that no gateway accepted. It leaves enough tries to correct a wrong gateway password. */
-const triesPerPhoneMax = 20
+/** Also counts tests that may not have left. It leaves enough tries to correct a wrong password. */
+export const triesPerAddressMax = 20
 
 /** A test message of the last 24 hours, from the same customer or to the same address. */
 export type EarlierTest = {
@@ -15,6 +15,8 @@ export type EarlierTest = {
   channel: ChannelKind
   is_of_customer: boolean
   is_to_address: boolean
+  /** It was accepted, is being sent, or has arrived. An error of the provider's own is none of these. */
+  has_left: boolean
   may_have_arrived: boolean
 }
 
@@ -24,9 +26,14 @@ export function testLimitError(channel: ChannelKind, earlier: readonly EarlierTe
     [
       testsPerAddressMax[channel],
       `${channel === 'sms' ? 'test SMS' : 'test messages'} to this address`,
-      (test) => test.is_to_address && test.may_have_arrived,
+      (test) => test.is_to_address && test.has_left,
     ],
-    [channel === 'sms' && triesPerPhoneMax, 'attempts to test this number', (test) => test.is_to_address],
+    [
+      channel in testsPerAddressMax && triesPerAddressMax,
+      `attempts to test this ${channel === 'email' ? 'address' : 'number'}`,
+      // No other limit counts the operator's rejected SMS.
+      (test) => test.is_to_address && (channel === 'sms' || test.may_have_arrived),
+    ],
     // A customer's SMS count against the service level instead.
     [
       channel !== 'sms' && testsPerCustomerMax,
@@ -36,7 +43,7 @@ export function testLimitError(channel: ChannelKind, earlier: readonly EarlierTe
     [
       channel === 'voice' && testCallsPerCustomerMax,
       'test calls',
-      (test) => test.is_of_customer && test.channel === 'voice' && test.may_have_arrived,
+      (test) => test.is_of_customer && test.channel === 'voice' && test.has_left,
     ],
   ]
   const reached = limits.flatMap(([max, what, counts]) => {

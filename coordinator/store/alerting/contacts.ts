@@ -11,6 +11,7 @@ import type { Tables } from '../tables.ts'
 export type ContactMethod = ShownDestination & {
   id: string
   answered_ms?: number | null
+  test_received_ms?: number | null
 } & Partial<DestinationProblem>
 export type ContactRow = Pick<Tables['contacts'], 'id' | 'customer_id' | 'name' | 'external_id'> & {
   methods: ContactMethod[]
@@ -25,7 +26,9 @@ const selection = (sql: Sql) => sql`
         jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address,
           'options', method.options, 'disabled_reason', ${disabledReason(sql, 'method')},
           'failing_reason', ${failingReason(sql, 'method')},
-          'answered_ms', floor(extract(epoch from ${methodAnsweredAt(sql, 'method')}) * 1000))
+          'answered_ms', floor(extract(epoch from ${methodAnsweredAt(sql, 'method')}) * 1000),
+          'test_received_ms', case method.kind
+            when 'sms' then floor(extract(epoch from test_received_at(method.address)) * 1000) end)
         order by method.id)
       from contact_methods as method
       where method.customer_id = contacts.customer_id and method.contact_id = contacts.id), '[]') as methods

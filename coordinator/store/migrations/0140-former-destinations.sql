@@ -39,3 +39,19 @@ create or replace function erasure_must_wait(e erasures) returns boolean languag
     or exists (select from escalations s join incidents i on i.id = s.subject_id
       where s.is_live and i.resolved_at is null and s.acknowledged_by_id = any(e.ids))
 $$;
+
+-- When the latest test SMS that arrived at a number was sent. A customer cannot read the operator's tests, but
+-- they count for its contacts too. Another customer's do not, which would reveal that it has the number.
+create function test_received_at(phone text) returns timestamptz language plpgsql as $$
+declare
+  reader constant text := coalesce(current_setting('app.customer', true), '');
+  sent_at timestamptz;
+begin
+  perform set_config('app.customer', '*', true);
+  select created_at into sent_at from sms_tests
+  where address = phone and arrived and (customer_id is null or reader in ('*', customer_id::text))
+  order by id desc limit 1;
+  perform set_config('app.customer', reader, true);
+  return sent_at;
+end
+$$;

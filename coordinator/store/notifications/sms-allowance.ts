@@ -5,6 +5,7 @@ import type { SmsOverage } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { isOfDrill } from './outbox.ts'
+import { hasLeft } from './tests.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
@@ -44,8 +45,8 @@ async function smsLeft(sql: Sql, customerId: string, withDrills: boolean): Promi
       where p.customer_id = c.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
         and p.channel = 'sms' and p.merged_into is null and (${withDrills} or not ${isOfDrill(sql, 'p')})) - (
       select count(*)::int from sms_tests t
-      where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted'
-        and t.channel = 'sms') as left
+      where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.channel = 'sms'
+        and ${hasLeft(sql)}) as left
     from customers c
     join service_levels l on l.id = c.service_level_id
     where c.id = ${customerId}`

@@ -8,12 +8,12 @@ import { disabledReason } from './destinations.ts'
 /** Enough for any realistic number of consecutive tests. */
 const testsRead = 50
 
-/** The test SMS sent to this operator phone, newest first. */
+/** The operator's test SMS to this phone, and anybody's that arrived there. Newest first. */
 export async function listOperatorTests(sql: Sql, phone: string | null): Promise<OperatorSmsTest[]> {
   if (phone === null) return []
   return await sql<OperatorSmsTest[]>`
     select id, state, created_at as created_ms, arrived from sms_tests
-    where customer_id is null and address = ${phone}
+    where address = ${phone} and (customer_id is null or arrived)
     order by id desc limit ${testsRead}`
 }
 
@@ -35,6 +35,13 @@ export async function readOperatorAnswers(sql: Sql, addresses: string[]): Promis
   const rows = await sql<{ address: string; at_ms: number | null }[]>`
     select own.address, ${lastAnswer(sql, sql`own.address`, sql`true`)} as at_ms
     from unnest(${addresses}::text[]) as own (address)`
+  return new Map(rows.flatMap(({ address, at_ms }) => (at_ms === null ? [] : [[address, at_ms] as const])))
+}
+
+/** When the latest test SMS that arrived at each of these phones was sent. */
+export async function readReceivedTests(sql: Sql, addresses: string[]): Promise<Map<string, number>> {
+  const rows = await sql<{ address: string; at_ms: number | null }[]>`
+    select address, test_received_at(address) as at_ms from unnest(${addresses}::text[]) as own (address)`
   return new Map(rows.flatMap(({ address, at_ms }) => (at_ms === null ? [] : [[address, at_ms] as const])))
 }
 

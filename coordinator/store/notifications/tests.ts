@@ -31,6 +31,10 @@ const columns = (sql: Sql) => sql`
   id, customer_id, address, case when ${isAbandoned(sql)} then 'unknown' else state end as state, attempts,
   channel, outcome, response, created_at, arrived, answered_at, receipt`
 
+/** Only such a test counts towards a daily limit. One whose sender has died stays in the state `sending`. */
+export const hasLeft = (sql: Sql) =>
+  sql`(state in ('accepted', 'sending') or arrived is true or attempts @> '[{"outcome": "queued"}]')`
+
 export type NewTest = Pick<TestRow, 'id' | 'customer_id' | 'channel' | 'address'> &
   Partial<Pick<Tables['sms_tests'], 'contact_id'>>
 
@@ -40,6 +44,7 @@ export async function lockEarlierTests(sql: Sql, { customer_id, address }: NewTe
   return await sql<EarlierTest[]>`
     select * from (
       select created_at as created_ms, channel, state <> 'not_accepted' as may_have_arrived,
+        ${hasLeft(sql)} as has_left,
         customer_id is not distinct from ${customer_id}::uuid as is_of_customer,
         lower(address) = lower(${address}) as is_to_address
       from sms_tests where created_at > now() - interval '24 hours') recent

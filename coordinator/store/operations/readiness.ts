@@ -110,12 +110,13 @@ export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
   return await sql<ContactPhone[]>`
     select m.contact_id, m.address
     from contact_methods m
+    left join (select address, max(created_at) as at from sms_tests where arrived group by address) received
+      on received.address = m.address
     left join (
-      select distinct on (customer_id, address) customer_id, address, arrived, created_at from sms_tests
-      where customer_id is not null and arrived is not null
-      order by customer_id, address, id desc) t on t.customer_id = m.customer_id and t.address = m.address
+      select customer_id, address, max(created_at) as at from sms_tests where not arrived
+      group by customer_id, address) lost on lost.customer_id = m.customer_id and lost.address = m.address
     where m.kind = 'sms'
-      and (t.arrived or ${methodAnsweredAt(sql, 'm')} > coalesce(t.created_at, '-infinity'))`
+      and greatest(received.at, ${methodAnsweredAt(sql, 'm')}) > coalesce(lost.at, '-infinity')`
 }
 
 /** Names only the first few. */

@@ -41,7 +41,7 @@ export function DestinationRow({ destination, contact, tests, children, ...handl
         <strong>{channelTitle(kind)}</strong> <span class="num">{address}</span>
       </p>
       {children}
-      {kind === 'sms' && <Mark mark={phoneMark(own, now, destination.answered_at)} />}
+      {kind === 'sms' && <Mark mark={phoneMark(own, now, destination)} />}
       {disabled && <Mark mark={disabledMark} />}
       {notice && (
         <p class="small tone-warn strong">

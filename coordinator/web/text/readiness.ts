@@ -1,5 +1,5 @@
 import { several } from '../../core/text/numbers.ts'
-import type { Readiness, ReadinessItem, ReadinessStatus, SmsTest } from '../api/resources.ts'
+import type { Destination, Readiness, ReadinessItem, ReadinessStatus, SmsTest } from '../api/resources.ts'
 import { ago } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
@@ -77,11 +77,17 @@ export const awaitsAnswer = ({ state, arrived }: SmsTest): boolean =>
   arrived === null && state !== 'not_accepted'
 
 /**
- * Whether SMS reach a phone, according to the latest answered test or notification. `tests` must be sorted
- * newest first.
+ * Whether SMS reach a phone, according to the latest answered test or notification. `tests` are its owner's,
+ * sorted newest first.
  */
-export function phoneMark(tests: readonly SmsTest[], nowMs: number, answeredAt?: string): Mark {
-  const answered = tests.find(({ arrived }) => arrived !== null)
+export function phoneMark(
+  tests: readonly SmsTest[],
+  nowMs: number,
+  { answered_at: answeredAt, test_received_at }: Pick<Destination, 'answered_at' | 'test_received_at'> = {},
+): Mark {
+  const own = tests.find(({ arrived }) => arrived !== null)
+  const isReceivedSince = test_received_at !== undefined && test_received_at > (own?.created_at ?? '')
+  const answered = isReceivedSince ? { arrived: true, created_at: test_received_at } : own
   if (answeredAt !== undefined && (answered === undefined || answeredAt > answered.created_at))
     return {
       tone: 'good',

@@ -7,6 +7,8 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { testSmsText } from '../../../coordinator/core/notifications/sms/test-sms.ts'
+import { listOperatorTests } from '../../../coordinator/store/notifications/sms-way.ts'
+import { listReachedPhones } from '../../../coordinator/store/operations/readiness.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 
@@ -127,6 +129,54 @@ test('a phone gets three in 24 hours from all callers, not counting those that n
   await api.admin`update sms_tests set created_at = created_at - interval '25 hours'
     where address = ${phoneOf(contact)}`
   expect((await toContact()).status).toBe(201)
+})
+
+test("tests that got a server error use up neither the phone's day nor the customer's", async () => {
+  const level = { vantages: 1, quorum: 1, period_min_s: 300, mode: 'seed', channels: ['sms'], sms_per_day: 3 }
+  await api.operator('POST', '/v1/service-levels', { ...level, name: 'three' })
+  const delta = await api.customer('Delta', 'three')
+  const methods = [{ kind: 'sms', address: newPhone() }]
+  const { body: own } = await delta.ask('POST', '/v1/contacts', { name: 'Dee', methods })
+  const send = () => delta.ask('POST', '/v1/sms-tests', { contact_id: own.id })
+  refusal = new MailscoutError('GATEWAY_OUTCOME_UNKNOWN', 'kannel answered 500')
+  const failed = [await send(), await send(), await send()]
+  refusal = null
+  expect([(await send()).status, (await send()).status]).toEqual([201, 201])
+  await delta.ask('POST', `/v1/sms-tests/${failed[0]?.body.id}/answer`, { arrived: true })
+  expect((await send()).status).toBe(429)
+})
+
+test('a number that has received a test reads as tested for all who have it, except other customers', async () => {
+  const receive = async (request: object) => {
+    const { body } = await api.operator('POST', '/v1/sms-tests', request)
+    await api.operator('POST', `/v1/sms-tests/${body.id}/answer`, { arrived: true })
+    return body.created_at
+  }
+  const receivedAt = async (ask: typeof acme.ask, { id }: Json) =>
+    (await ask('GET', `/v1/contacts/${id}`)).body.methods[0].test_received_at
+  expect(await receivedAt(acme.ask, contact)).toBeUndefined()
+  const first = await receive({ gateway: 'kannel', address: phoneOf(contact) })
+  expect([await receivedAt(api.operator, contact), await receivedAt(acme.ask, contact)]).toEqual([
+    first,
+    first,
+  ])
+  expect((await listReachedPhones(api.database.system)).map(({ address }) => address)).toContain(
+    phoneOf(contact),
+  )
+
+  const other = await api.customer('Epsilon')
+  const methods = [{ kind: 'sms', address: operatorPhone }]
+  const { body: theirs } = await other.ask('POST', '/v1/contacts', { name: 'Eve', methods })
+  const { body: ours } = await acme.ask('POST', '/v1/contacts', { name: 'Eve', methods })
+  const second = await receive({ contact_id: theirs.id })
+  expect([await receivedAt(api.operator, ours), await receivedAt(acme.ask, ours)]).toEqual([
+    second,
+    undefined,
+  ])
+  expect((await api.operator('GET', '/v1/settings')).body.operator_phone_test_received_at).toBe(second)
+  expect((await listOperatorTests(api.database.system, operatorPhone))[0]).toMatchObject({ arrived: true })
+  const { body: read } = await acme.ask('GET', `/v1/contacts/${contact.id}`)
+  expect((await acme.ask('PATCH', `/v1/contacts/${contact.id}`, { methods: read.methods })).status).toBe(200)
 })
 
 test('a repeated request sends nothing again', async () => {

@@ -71,10 +71,21 @@ it("a phone's status comes from the newest test whose receipt was answered", () 
   )
 })
 
+it("counts a test that the number received for somebody else, such as a gateway's", () => {
+  const lost = sms({ arrived: false, created_at: '2030-01-02T00:00:00.000Z' })
+  const word = (tests: SmsTest[], test_received_at: string) =>
+    phoneMark(tests, Date.UTC(2030, 0, 4), { test_received_at }).word
+  expect(word([], '2030-01-01T00:00:00.000Z')).toMatch(/^test SMS received/)
+  expect(word([lost], '2030-01-03T00:00:00.000Z')).toMatch(/^test SMS received/)
+  expect(word([lost], '2030-01-01T00:00:00.000Z')).toMatch(/was not received$/)
+})
+
 it('counts an answered alert as proof of a phone, unless a later test was lost', () => {
   const lost = sms({ arrived: false, created_at: '2030-01-02T00:00:00.000Z' })
   const nowMs = Date.UTC(2030, 0, 4)
-  expect(phoneMark([lost], nowMs, '2030-01-03T00:00:00.000Z').word).toMatch(/^alert or drill answered/)
-  expect(phoneMark([lost], nowMs, '2030-01-01T00:00:00.000Z').tone).toBe('bad')
+  expect(phoneMark([lost], nowMs, { answered_at: '2030-01-03T00:00:00.000Z' }).word).toMatch(
+    /^alert or drill answered/,
+  )
+  expect(phoneMark([lost], nowMs, { answered_at: '2030-01-01T00:00:00.000Z' }).tone).toBe('bad')
   expect(phoneMark([sms({ state: 'not_accepted' })], nowMs).word).toBe('no test SMS could be sent')
 })

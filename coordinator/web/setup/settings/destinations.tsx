@@ -40,6 +40,7 @@ export const destinations: FieldSection = {
 
 function Details({ settings, reload }: DetailsProps) {
   const { operator_phone: phone, operator_phone_answered_at: answered_at, operator_destinations } = settings
+  const { operator_phone_test_received_at: test_received_at } = settings
   const { api } = useSession()
   const [tests, reloadTests] = useLoad(() => api.list('/sms-tests', testsRead), '')
   const onChange = () => {
@@ -60,6 +61,7 @@ function Details({ settings, reload }: DetailsProps) {
                   address: phone,
                   notice: null,
                   ...(answered_at && { answered_at }),
+                  ...(test_received_at && { test_received_at }),
                 }}
                 {...owner}
               >

@@ -12,6 +12,7 @@ import {
   testCallsPerCustomerMax,
   testsPerAddressMax,
   testsPerCustomerMax,
+  triesPerAddressMax,
 } from '../../../../coordinator/core/notifications/test-limits.ts'
 import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { teamWarningsPerDay } from '../../../../coordinator/store/notifications/sms-allowance.ts'
@@ -24,7 +25,7 @@ const waits = 'the others wait'
 
 export const render = (): string =>
   blocks(
-    'These limits apply to any 24 hours, across all coordinators:',
+    'These limits apply to any 24 hours, across all coordinators. A test that the provider rejects, or answers with a server error, uses up none of the tests to its address:',
     limitTable([
       ['e-mails to a customer, or to the team about one customer', perDayMax.email, later],
       ['calls to a customer, or to the team about one customer', perDayMax.voice, later],
@@ -33,6 +34,7 @@ export const render = (): string =>
       ['test e-mails to one address', testsPerAddressMax.email, refused],
       ['test SMS to one number', testsPerAddressMax.sms, refused],
       ['test calls to one number', testsPerAddressMax.voice, refused],
+      ['tests to one address or number, with those that may not have left', triesPerAddressMax, refused],
       ['SMS about warnings to the team', teamWarningsPerDay, 'further warnings go without SMS'],
     ]),
     'Each coordinator sends this many messages at once. Only the first row applies to the operator.',
