@@ -14,6 +14,7 @@ import { openForwardMailbox } from '../../../probe/forwards/open-mailbox.ts'
 import { createInbox } from '../../../probe/inbox/create-inbox.ts'
 import type { Inbox } from '../../../probe/inbox/inbox.ts'
 import { withCentralMail } from '../../../probe/mail/central.ts'
+import { tryMail } from '../../../probe/mail/trial/try-mail.ts'
 import { credentialsOf } from '../../../probe/relay/credentials.ts'
 import { submitToRelay } from '../../../probe/relay/submit.ts'
 import { openStore } from '../../../probe/store.ts'
@@ -79,6 +80,16 @@ export function accountLogins(environment: { MAILSCOUT_DNS?: string } = {}): Rec
       connect: (server) => readInbox(central(server, true)),
     },
     "the built-in probe's relay": { protocol: 'smtp', connect: (server) => relay(central(server, true)) },
+    "the trial of the built-in probe's account": {
+      protocol: 'imap',
+      connect: (server) =>
+        tryMail(central(server, true), {
+          runtime,
+          signal: new AbortController().signal,
+          credentials: async () => ({ user: address, password: secret }),
+          listener: undefined as never,
+        }),
+    },
     "another probe's mailbox": { protocol: 'imap', connect: (server) => readInbox(central(server, false)) },
     "another probe's relay": { protocol: 'smtp', connect: (server) => relay(central(server, false)) },
     'the forward mailbox, from a probe': {
