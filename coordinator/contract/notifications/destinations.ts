@@ -40,8 +40,8 @@ const answered_at = field(
 )
 const test_received_at = field(
   Time,
-  '`sms`: when the latest test SMS that arrived at this number was sent, also as the test of a gateway or of ' +
-    'another contact. Absent if none has',
+  '`sms`: when the latest test SMS that arrived at this number was sent, also as the test of a gateway or ' +
+    'of another contact. Absent if none has',
   '2026-10-05T08:40:12.417Z',
 )
 const monthly_test = Type.Optional(

@@ -18,7 +18,7 @@ export type Forecast = { state: LadderState; alerts: LadderAlert[]; continues: b
 /** Beyond the longest wait that a policy can have, which is that of its reminder. */
 const horizonMs = 8 * dayMs
 
-/** Predicts the alerts up to the first of the next round, because the rest repeats, or up to a drill's end. */
+/** Predicts the alerts up to a drill's end, or up to the first of the next round, as the rest repeats. */
 export function forecast(start: RunInput, subject: AlertSubject, runs = runsMax(start)): Forecast {
   const state = stateOf(start, subject)
   const round = subject.progress.last?.round ?? 0

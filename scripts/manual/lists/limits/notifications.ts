@@ -25,7 +25,8 @@ const waits = 'the others wait'
 
 export const render = (): string =>
   blocks(
-    'These limits apply to any 24 hours, across all coordinators. A test that the provider rejects, or answers with a server error, uses up none of the tests to its address:',
+    'These limits apply to any 24 hours, across all coordinators. A test that the provider rejects, or ' +
+      'answers with a server error, counts only as an attempt:',
     limitTable([
       ['e-mails to a customer, or to the team about one customer', perDayMax.email, later],
       ['calls to a customer, or to the team about one customer', perDayMax.voice, later],
@@ -34,7 +35,7 @@ export const render = (): string =>
       ['test e-mails to one address', testsPerAddressMax.email, refused],
       ['test SMS to one number', testsPerAddressMax.sms, refused],
       ['test calls to one number', testsPerAddressMax.voice, refused],
-      ['tests to one address or number, with those that may not have left', triesPerAddressMax, refused],
+      ['attempts to test one e-mail address or number', triesPerAddressMax, refused],
       ['SMS about warnings to the team', teamWarningsPerDay, 'further warnings go without SMS'],
     ]),
     'Each coordinator sends this many messages at once. Only the first row applies to the operator.',
