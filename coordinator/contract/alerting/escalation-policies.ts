@@ -76,7 +76,8 @@ const settings = {
   severe_warnings_by_sms: field(
     Truth,
     'With `free_channels`: whether a severe warning, such as lost mail, is sent by SMS if the first step ' +
-      'has no free channel, within the daily allowance. Default: true, unless the request sets `warnings`',
+      'has no free channel, within the daily allowance. A contact without SMS is called. Default: true, ' +
+      'unless the request sets `warnings`',
     true,
   ),
   escalate_warnings: field(

@@ -13,6 +13,7 @@ import {
   countsAsSent,
   hasNotification,
   mayHaveArrived,
+  needsCall,
   retryMs,
 } from './notified.ts'
 import type { MessageLine, RunOutput } from './run-output.ts'
@@ -44,7 +45,8 @@ export function owedNotifications(
     position = {},
   ) => {
     const againMs = retryMs(subject, entries, kind)
-    if (!supportsAlert(to.channel, { type }) || (againMs > 0 && to.contact_id === undefined)) return
+    const isCarried = supportsAlert(to.channel, { type }, needsCall(input, subject, to, kind))
+    if (!isCarried || (againMs > 0 && to.contact_id === undefined)) return
     owed.push({ line: { subject, kind, ...position }, due_ms: Math.max(fromMs, againMs) })
   }
   const kind = alertKindOf(subject)

@@ -24,6 +24,8 @@ export type Destination = {
   contact_method_id: string | null
   channel: ChannelKind
   address: string
+  /** A phone that only takes calls, while nothing else reaches its owner. */
+  is_last_resort?: boolean
 }
 export type Method = Destination & { contact_id: string; contact_name: string; is_disabled: boolean }
 export type Contact = { id: string; name: string; methods: Method[] }

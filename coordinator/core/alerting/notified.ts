@@ -1,7 +1,9 @@
 /** Queries on the notification log entries of one destination and subject. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../notifications/alert.ts'
-import type { AlertSubject, NotificationEntry } from './inputs.ts'
+import { isOnlyWay } from '../notifications/carries.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
+import type { AlertSubject, Method, NotificationEntry, RunInput } from './inputs.ts'
 
 const retryMsMin = 2 * minuteMs
 const retryMsMax = hourMs
@@ -24,6 +26,27 @@ export const hasNotification = (
   kind: NotificationKind,
   test: (entry: NotificationEntry) => boolean = countsAsSent,
 ) => entries.some((entry) => entry.kind === kind && test(entry))
+
+/** Whether a message of this kind can reach the contact only as a call. */
+export function needsCall(
+  { contacts, now_ms }: RunInput,
+  { log }: AlertSubject,
+  { channel, contact_id }: { channel: ChannelKind; contact_id?: string },
+  kind: NotificationKind,
+): boolean {
+  const contact = contacts.get(contact_id ?? '')
+  if (channel !== 'voice' || contact === undefined) return false
+  const messageTo = ({ address }: Method) => {
+    const entries = log.filter(
+      (entry) => entry.address === address && entry.kind === kind && entry.state !== 'cancelled',
+    )
+    const is_sent = entries.some(({ state }) => state === 'sent')
+    const has_failed = !is_sent && entries.some(({ state }) => state === 'failed')
+    return { is_sent, has_failed, written_ms: Math.min(...entries.map(({ written_ms }) => written_ms)) }
+  }
+  const enabled = contact.methods.filter(({ is_disabled }) => !is_disabled)
+  return isOnlyWay(enabled, messageTo, now_ms)
+}
 
 /** The destination may believe that the incident is still open. */
 export const believesDown = (entries: readonly NotificationEntry[]): boolean =>

@@ -8,6 +8,7 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../notifications/channels.ts'
+import { lateMs } from '../notifications/retries.ts'
 import type { RunContext } from './context.ts'
 import { followDelay } from './delay.ts'
 import { type Addressee, owedNotifications, takeDueNotifications } from './due.ts'
@@ -21,7 +22,7 @@ import { RunOutput } from './run-output.ts'
 import { continueSeries } from './series.ts'
 import { type DueRecipients, takeDueSteps } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
-import { deadlinesOf, lateMs, unreachedOf } from './unreached.ts'
+import { deadlinesOf, unreachedOf } from './unreached.ts'
 import { type GroupMember, updatePerson } from './updates.ts'
 import { eventAbout } from './wording.ts'
 

@@ -7,7 +7,7 @@ import { isSystem } from '../notifications/channels.ts'
 import type { RunContext } from './context.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { IncidentSubject, NotificationEntry } from './inputs.ts'
-import { hasNotification, mayHaveArrived } from './notified.ts'
+import { hasNotification, mayHaveArrived, needsCall } from './notified.ts'
 import { recipientsOf } from './recipients.ts'
 import type { RunOutput } from './run-output.ts'
 import { notificationFactsOf, unconfirmedEnd } from './wording.ts'
@@ -104,8 +104,10 @@ function notifyNotWatched(
   const alert = { type: 'not_watched', ...notificationFactsOf(subject, []), others } as const
   const hasFailed = (address: string) =>
     hasNotification(subject.log, 'unconfirmed', (entry) => entry.address === address && !isToOperator(entry))
-  const methods = recipients.first(subject.policy).filter(({ channel, address }) => {
-    const isNew = supportsAlert(channel, alert) && !notified.has(address)
+  const methods = recipients.first(subject.policy).filter((to) => {
+    const { channel, address } = to
+    const isCarried = supportsAlert(channel, alert, needsCall(input, subject, to, 'unconfirmed'))
+    const isNew = isCarried && !notified.has(address)
     if (isNew) notified.add(address)
     return isNew && !hasFailed(address)
   })

@@ -1,16 +1,15 @@
 /** Detects alerts that do not reach their recipients, and builds the operator's notification about them. */
-import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { hourMs } from '../../../common/durations.ts'
 import { mentionsIn, type Party } from '../access/mentions.ts'
 import type { UnreachedAlert } from '../notifications/alert.ts'
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { channelNames } from '../notifications/channels.ts'
+import { lateMs } from '../notifications/retries.ts'
 import { isOutlasted } from './flapping.ts'
 import type { AlertSubject, Contact, Method, NotificationEntry, Unreached } from './inputs.ts'
 import type { DueRecipients } from './steps.ts'
 import { updateEveryMs } from './updates.ts'
 
-/** Long enough for a gateway to restart, and for all other gateways to be tried. */
-export const lateMs = 2 * minuteMs
 const reasonLengthMax = 300
 const namedMax = 5
 
@@ -111,12 +110,14 @@ const partiesOf = ({ customer_id, owner_id, name, domain, mentions }: UnreachedI
 
 /**
  * The operator's notification for the whole installation, or null if none is due. Like alerts to a person, it
- * is sent at once and then updated when the list changes. `all` is sorted newest first.
+ * is sent at once and then updated when the list changes. `all` is sorted newest first. `isLastResort`: it is
+ * for a phone that only takes calls, and nothing else reaches the operator.
  */
 export function unreachedNotification(
   all: readonly UnreachedIncident[],
   lastSent: { alert: UnreachedAlert; written_ms: number; has_failed: boolean } | null,
   nowMs: number,
+  isLastResort = false,
 ): UnreachedAlert | null {
   const count = all.length
   const newest_ms = all[0]?.since_ms ?? 0
@@ -131,7 +132,9 @@ export function unreachedNotification(
     count,
     newest_ms,
     is_urgent: all.some(
-      (one) => one.is_nobody && (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
+      (one) =>
+        (one.is_nobody || isLastResort) &&
+        (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
     ),
     incidents,
     mentions: mentionsIn(incidents, named.flatMap(partiesOf)),

@@ -32,8 +32,9 @@ const systemRetryMsMax = 10 * minuteMs
 /** A longer Retry-After would silence a destination for whole outages. */
 const retryAfterMsMax = hourMs
 
-/** As long as an alert has before it counts as not delivered. */
-export const minorRetriesMs = 2 * minuteMs
+/** A message counts as not delivered after this: enough for a gateway to restart, and to try all others. */
+export const lateMs = 2 * minuteMs
+export const minorRetriesMs = lateMs
 const minorAgeMsMax = 10 * minuteMs
 
 /** After downtime, nobody should be woken by a drill that is long over. */

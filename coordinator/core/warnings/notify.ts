@@ -1,6 +1,7 @@
 /** Decides when a warning is sent, and on which channels. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Maintenance } from '../monitors/maintenance.ts'
+import type { WrittenMessage } from '../notifications/carries.ts'
 import { type ChannelKind, isPaid } from '../notifications/channels.ts'
 import { kindOf, timingOf } from './kinds.ts'
 import type { Warning } from './warning.ts'
@@ -24,8 +25,11 @@ export const severeBySmsDefault = ({ warnings }: { warnings?: unknown }): boolea
 export const fallsBackToSms = ({ warnings, severe_warnings_by_sms }: WarningSettings): boolean =>
   warnings === 'free_channels' && severe_warnings_by_sms
 
-/** The phones of the `first` step that get an SMS, because none of the `chosen` can carry the warning. */
-export function fallbackPhones<To extends { channel: ChannelKind }>(
+/**
+ * The phones of the `first` step that get the warning, because none of the `chosen` can carry it. Only
+ * somebody who cannot get an SMS is called.
+ */
+export function fallbackPhones<To extends { channel: ChannelKind; contact_id: string }>(
   policy: WarningSettings,
   warning: Warning,
   { first, chosen }: { first: readonly To[]; chosen: readonly To[] },
@@ -35,7 +39,13 @@ export function fallbackPhones<To extends { channel: ChannelKind }>(
     fallsBackToSms(policy) &&
     isSevere(warning) &&
     chosen.every(({ channel }) => withoutAccount.includes(channel))
-  return needsSms ? first.filter(({ channel }) => channel === 'sms') : []
+  if (!needsSms) return []
+  const texted = first.filter(({ channel }) => channel === 'sms')
+  const isCalled = ({ channel, contact_id }: To) =>
+    channel === 'voice' &&
+    !withoutAccount.includes(channel) &&
+    !texted.some((one) => one.contact_id === contact_id)
+  return [...texted, ...first.filter(isCalled)]
 }
 
 export const escalatesBy = (policy: { escalate_warnings: boolean } | null, warning: Warning): boolean =>
@@ -72,7 +82,7 @@ export function whatIsDue(warning: Warning, maintenance: Maintenance | null, now
 }
 
 /** The newest opening message to one of the operator's destinations. */
-export type Opening = { address: string; written_ms: number; has_failed: boolean; has_code?: boolean }
+export type Opening = WrittenMessage & { address: string; has_code?: boolean }
 
 /** One that could not be delivered is written again hourly. */
 export const isOpeningDue = (last: Opening | undefined, nowMs: number): boolean =>

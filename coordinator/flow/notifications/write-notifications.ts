@@ -58,7 +58,7 @@ export async function writeNotifications(
   // Several contacts may share a destination, such as an on-call phone.
   const distinct = [...new Map(to.map((one) => [one.address, one])).values()]
   const notifications = distinct
-    .filter(({ channel }) => supportsAlert(channel, draft.alert))
+    .filter(({ channel, is_last_resort }) => supportsAlert(channel, draft.alert, is_last_resort))
     .map((one) => buildNotification(tx, scope, draft, one))
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }

@@ -2,6 +2,7 @@
 
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
+import { isOnlyWay } from '../../core/notifications/carries.ts'
 import { isSystem } from '../../core/notifications/channels.ts'
 import { ownKindOf } from '../../core/warnings/kinds.ts'
 import { isOpeningDue } from '../../core/warnings/notify.ts'
@@ -29,9 +30,15 @@ export type Audience = {
   holdsEnd?(): Promise<boolean>
 }
 
-/** A warning is not worth a call to the operator. */
-export const operatorRecipients = (tx: Transaction, owner_id: string | null = null): Recipient[] =>
-  operatorsOf(tx).flatMap((one) => (one.channel === 'voice' ? [] : { ...one, owner_id }))
+/** A warning is worth a call to the operator only as a last resort, by default if there is nothing else. */
+export const operatorRecipients = (
+  tx: Transaction,
+  owner_id: string | null = null,
+  is_last_resort = operatorsOf(tx).every(({ channel }) => channel === 'voice'),
+): Recipient[] =>
+  operatorsOf(tx).flatMap((one) =>
+    one.channel !== 'voice' || is_last_resort ? { ...one, owner_id, is_last_resort } : [],
+  )
 
 /** People get a shared fault in place of its parts. Programs get the parts, which are released events. */
 const isFor = (warning: Warning, { channel }: Destination): boolean =>
@@ -42,9 +49,11 @@ export const operatorAudience = (tx: Transaction, warning: Warning, nowMs: numbe
   asked: 'while_seen',
   async toWarn() {
     const customerId = ownKindOf(warning.kind)?.concerns?.(warning.facts).customer_id
-    const operators = operatorRecipients(tx, customerId).filter((to) => isFor(warning, to))
-    if (operators.length === 0) return []
+    const all = operatorsOf(tx)
+    if (!all.some((to) => isFor(warning, to))) return []
     const openings = new Map((await readOperatorOpenings(tx.sql, warning)).map((one) => [one.address, one]))
+    const isLastResort = isOnlyWay(all, ({ address }) => openings.get(address), nowMs)
+    const operators = operatorRecipients(tx, customerId, isLastResort).filter((to) => isFor(warning, to))
     // That a fault has begun to cost a quorum is news to a person.
     const isWorse = ({ address, channel }: Destination) =>
       factsOfFault(warning).monitors !== undefined && !isSystem(channel) && !openings.get(address)?.has_code

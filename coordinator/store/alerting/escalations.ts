@@ -5,6 +5,7 @@ import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger, EscalationProgress } from '../../core/alerting/inputs.ts'
 import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/notifications/alert.ts'
+import type { WrittenMessage } from '../../core/notifications/carries.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -150,8 +151,10 @@ export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
 /** The last notification about unreached incidents to this operator address. Locks until commit. */
 export async function lockLastUnreached(sql: Sql, address: string) {
   await sql`select pg_advisory_xact_lock(hashtext('unreached'))`
-  const [row] = await sql<{ alert: UnreachedAlert; written_ms: number; has_failed: boolean }[]>`
-    select facts as alert, created_at as written_ms, state = 'failed' as has_failed from pages
+  const [row] = await sql<(WrittenMessage & { alert: UnreachedAlert })[]>`
+    select facts as alert, created_at as written_ms, state = 'failed' as has_failed,
+      state = 'accepted' and delivery is distinct from 'failed' as is_sent
+    from pages
     where address = ${address} and kind in ('unreached', 'unreached_over') order by created_at desc limit 1`
   return row ?? null
 }

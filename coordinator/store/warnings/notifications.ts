@@ -36,7 +36,7 @@ export const readOperatorOpenings = (sql: Sql, { id }: OfWarning) =>
   sql<(Opening & { customer_id: string | null })[]>`
     select distinct on (address) address, customer_id, created_at as written_ms,
       (state = 'failed' and doubts = 0 or state = 'accepted' and delivery = 'failed') is true as has_failed,
-      (facts ? 'code') is true as has_code
+      state = 'accepted' as is_sent, (facts ? 'code') is true as has_code
     from pages
     where finding_id = ${id} and recipient = 'operator' and kind = any(${openingKinds}::text[])
       and (state <> 'cancelled' or doubts > 0)

@@ -112,7 +112,8 @@ export class Model {
     for (const outage of this.#history.outages.filter(({ to }) => to < settledMs - hourMs))
       for (const { id, owner, places } of this.#history.people) {
         const { at: editedMs, value } = versionAt(places, endMs)
-        const written = value.filter(({ channel }) => channel !== 'voice')
+        const texts = value.filter(({ channel }) => channel !== 'voice')
+        const written = texts.length > 0 ? texts : value
         // Somebody who goes off duty before their channel works again is not owed the report.
         const staysDue = this.#minutes
           .filter((at) => at > outage.to - minuteMs && at < outage.to + 2 * healedMs)
@@ -155,7 +156,8 @@ export class Model {
     const { monitors, outages } = this.#history
     for (const [address, messages] of this.#said) {
       if (address.includes('voice')) {
-        if (messages.some(({ level }) => level !== 'alert')) yield `${address} was called without need`
+        if (messages.some((one) => one.level !== 'alert' && one.alert.type !== 'past'))
+          yield `${address} was called without need`
         continue
       }
       const isGivenUp = (at: number) =>

@@ -1,25 +1,13 @@
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
-import type {
-  AlertSubject,
-  IncidentSubject,
-  Policy,
-  RunInput,
-} from '../../../coordinator/core/alerting/inputs.ts'
+import type { IncidentSubject, Policy, RunInput } from '../../../coordinator/core/alerting/inputs.ts'
 import { phaseOf } from '../../../coordinator/core/alerting/phase.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
 import { Recipients } from '../../../coordinator/core/alerting/recipients.ts'
 import { notificationFactsOf } from '../../../coordinator/core/alerting/wording.ts'
+import { nowMs, outage, phone, policy, runOf } from '../../support/alerting/engine-input.ts'
 
-const nowMs = Date.UTC(2026, 10, 23, 3, 12)
-const phone = '+61491570156'
-const policy: Policy = {
-  id: 'p',
-  steps: [{ after_s: 0, contact_ids: ['ann'] }],
-  repeat: 0,
-  remind_after_s: null,
-}
 const patient: Policy = { ...policy, steps: [{ after_s: 600, contact_ids: ['ann'] }] }
 const mass_outage = { until_ms: nowMs + minuteMs, failing: 5, watched: 9 }
 const end = { at_ms: nowMs, recovered_ms: nowMs, by: 'resolved' as const, votes: [] }
@@ -27,74 +15,6 @@ const acknowledged = { at_ms: nowMs, by: 'Ann', contact_id: null }
 const started = { last: { step: 0, round: 0, taken_ms: nowMs - 1 } }
 const schedule = { kind: 'once', starts_ms: nowMs - minuteMs, ends_ms: nowMs + minuteMs } as const
 const maintenance = maintenanceStatus([{ id: 'w', schedule, valid_from_ms: 0, valid_until_ms: null }], nowMs)
-
-const outage = (changes: Partial<Omit<AlertSubject, 'incident' | 'warning'>>): AlertSubject => ({
-  id: 'i',
-  monitor_id: 'm',
-  monitor_name: 'Mail',
-  customer: { id: 'c', name: 'Acme' },
-  mail_system_id: null,
-  mail_system_name: null,
-  server: null,
-  server_name: null,
-  is_warning: false,
-  was_unconfirmed: false,
-  since_ms: nowMs - minuteMs,
-  opened_ms: nowMs - 1,
-  is_failing: true,
-  end: null,
-  acknowledged: null,
-  policy,
-  has_team: false,
-  windows: [],
-  maintenance: { current: null, ended_ms: null },
-  grace_ms: 0,
-  is_new: false,
-  is_edited: false,
-  progress: {},
-  log: [],
-  warning: null,
-  incident: {
-    status: 'down',
-    code: 'K7QX',
-    cause: {
-      outcome: 'unreachable',
-      place: 'connection',
-      text: 'no connection',
-      facts: { code: 'verbatim', reason: 'no connection' },
-    },
-    votes: [],
-    monitor_kind: 'smtp',
-    flapping: false,
-    down_ms: nowMs - 1,
-    corroborated_ms: null,
-    put_off: null,
-    monitor_status: 'down',
-  },
-  ...changes,
-})
-
-function runOf(subject: AlertSubject, changes: Partial<RunInput> = {}): RunInput {
-  const method = {
-    recipient: 'sms',
-    contact_method_id: 'sms',
-    channel: 'sms',
-    address: phone,
-    contact_id: 'ann',
-    contact_name: 'Ann',
-    is_disabled: false,
-  } as const
-  return {
-    now_ms: nowMs,
-    is_team: false,
-    subjects: [subject],
-    contacts: new Map([['ann', { id: 'ann', name: 'Ann', methods: [method] }]]),
-    schedules: new Map(),
-    mass_outage: null,
-    operator: { wait_ms: 0, reachable_until_ms: 0, unevaluated_systems: 0 },
-    ...changes,
-  }
-}
 
 test.each<[string, Parameters<typeof outage>[0], Partial<RunInput>, string]>([
   ['whose first step is due', {}, {}, 'escalating'],

@@ -27,7 +27,8 @@ export function findUnwarned(
     alertsOneOf(new Set(methods.map(({ contact_id }) => contact_id)), rotations)
   const hasAny = reaches([...phones, ...enabled])
   const hasFree = reaches(free)
-  const hasPhone = reaches(phones)
+  const called = enabled.filter(({ channel }) => channel === 'voice' && !withoutAccount.includes(channel))
+  const hasPhone = reaches([...phones, ...called])
   return policies.filter((policy) => {
     const first = policy.steps.find(hasAny)
     if (first === undefined || !policy.gets_warnings || policy.escalate_warnings) return false

@@ -59,7 +59,7 @@ export const aboutMailscout: Record<Exclude<Keyword, keyof typeof aboutMail>, Ke
     getUp: '**Yes**',
     sample: 'NOT REACHED Northwind Traders: Mail (northwind-traders.example) and 1 more: nobody is on call',
     text: `There is an outage, and its alert has not reached somebody. You are called only if it reached
-      nobody.
+      nobody, or if nothing else reaches you.
 
       1. Tell the people responsible yourself.
       2. If nobody is on call, fill the gap under **Alerts → Schedules**.
