@@ -3,7 +3,7 @@ import { errorMessage } from '../../../common/errors.ts'
 import type { Destination, Sent } from '../../channels/channel.ts'
 import { channels } from '../../channels/kinds.ts'
 import { erased } from '../../core/access/mentions.ts'
-import { isFollowUp } from '../../core/notifications/follow-ups.ts'
+import { endsOutage, isFollowUp } from '../../core/notifications/follow-ups.ts'
 import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
 import { type DestinationKey, findMethodSecret } from '../../store/notifications/destinations.ts'
 import { findFormerSecret } from '../../store/notifications/former-destinations.ts'
@@ -30,7 +30,7 @@ export async function destinationOf(
   const own = isOperators && settings.operator.find((one) => one.address === address)
   if (own) return own.destination
   if (!Object.values(channels[channel].fields).some(({ secret }) => secret))
-    return !isOperators || isFollowUp(kind) ? { kind: channel, address } : removed
+    return !isOperators || endsOutage(kind) ? { kind: channel, address } : removed
   const current = isOperators ? undefined : await findMethodSecret(database.system, key, contact_method_id)
   const secret = current ?? (isFollowUp(kind) ? await findFormerSecret(database.system, key) : undefined)
   if (secret === undefined) return removed

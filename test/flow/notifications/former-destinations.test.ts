@@ -1,15 +1,17 @@
 /** A destination that was told of a problem is told of its end, whatever has been changed or deleted since. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
 import { erasureQueue } from '../../../coordinator/flow/access/erasures.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
 import { declareJobs } from '../../../coordinator/process/jobs.ts'
+import { loadSnapshot, openSnapshot } from '../../../coordinator/store/db/backup.ts'
 import { dropEarlierAlerts, passAlertTime } from '../../support/alerting/time.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { type Json, secretKeysOf, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { assignNext, nextOf } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { freshDatabase } from '../../support/database/database.ts'
 import {
   type ChatProviders,
   loopbackAllowed,
@@ -154,6 +156,28 @@ describe('the end of an outage', () => {
     expect(await secretsLeft()).toBe(0)
     expect(await sentAfter(3600)).toEqual([])
     await rotateSecrets(api.database, secretKeysOf('key of the tests', 'new key')())
+  })
+
+  test('can still be sent after a backup is restored', async () => {
+    await deleteCustomer(await duringOutage())
+    const restored = await freshDatabase()
+    onTestFinished(() => restored.drop())
+    await api.admin.begin((from) =>
+      restored.admin.begin(async (to) => loadSnapshot(to, await openSnapshot(from))),
+    )
+    const context = {
+      ...api.context,
+      database: restored.database,
+      secretKeys: testKeys,
+      inHand: new Set<never>(),
+    }
+    while (await sendNextNotification(context, channelKinds));
+    expect(
+      providers.received
+        .splice(0)
+        .map(({ kind }) => kind)
+        .toSorted(),
+    ).toEqual(['pagerduty', 'slack', 'webhook'])
   })
 
   test('is all that a removed destination gets: an alert that was still queued is not sent', async () => {
