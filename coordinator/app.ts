@@ -124,7 +124,7 @@ function createSettings(
   reach: GatewayReach,
   secretKeys = secretKeysFrom(config, runtime),
 ): InstallationSettings {
-  const { network } = config
+  const { network, isDemo } = config
   return new InstallationSettings({
     environment: {
       sms_gateways: config.gateways === defaultGateways ? null : config.gateways,
@@ -138,6 +138,7 @@ function createSettings(
       rdap_bootstrap_url: config.rdap.bootstrapUrl,
       destination_networks: config.allowTargets,
       dns_servers: config.dnsServers,
+      is_demo: isDemo,
     },
     network,
     logger,
@@ -145,7 +146,9 @@ function createSettings(
     secretKeys,
     cacheFile: join(config.dataDir, 'settings-cache.json'),
     createGateways: (gateways, fingerprint) =>
-      createGateways(gateways, { runtime, write, network }, fingerprint).map((one) => reach.watch(one)),
+      createGateways(gateways, { runtime, write, network, isDemo }, fingerprint).map((one) =>
+        reach.watch(one),
+      ),
   })
 }
 

@@ -20,6 +20,10 @@ export function detachedSettings({ proxyVariables, write, ...options }: Options)
     network,
     cacheFile: null,
     createGateways: (gateways, fingerprint) =>
-      createGateways(gateways, { runtime: options.runtime, network, write }, fingerprint),
+      createGateways(
+        gateways,
+        { runtime: options.runtime, network, write, isDemo: options.environment.is_demo },
+        fingerprint,
+      ),
   })
 }

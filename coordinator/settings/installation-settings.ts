@@ -44,6 +44,8 @@ export type FromEnvironment = {
   destination_networks: string[] | null
   /** MAILSCOUT_DNS. Empty means the system's. */
   dns_servers: readonly string[]
+  /** MAILSCOUT_TRIAL. */
+  is_demo: boolean
 }
 
 export type SettingsOptions = {

@@ -49,6 +49,7 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
   async function start(port: number): Promise<void> {
     const { PATH, NODE_COMPILE_CACHE } = process.env
     const environment = {
+      MAILSCOUT_TRIAL: 'on',
       PORT: String(port),
       HOST: '127.0.0.1',
       PUBLIC_URL: `http://127.0.0.1:${port}`,

@@ -386,4 +386,4 @@ const steps: Steps = {
   },
 }
 
-walk(startSite, steps)
+walk(() => startSite(async () => ({ MAILSCOUT_TRIAL: 'on' })), steps)

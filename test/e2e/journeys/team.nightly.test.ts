@@ -235,4 +235,4 @@ afterAll(async () => {
   await stopServer()
 })
 
-walk(() => startSite(singleSignOn), steps)
+walk(() => startSite(async (url) => ({ ...(await singleSignOn(url)), MAILSCOUT_TRIAL: 'on' })), steps)

@@ -124,6 +124,7 @@ test('the operator is warned of a probe that many systems reject, until they acc
   })
   const sent: string[] = []
   const gateways = createGateways([{ kind: 'console', name: 'console' }], {
+    isDemo: true,
     runtime: systemRuntime,
     write: (text) => sent.push(text),
   })

@@ -138,10 +138,14 @@ describe('a gateway that queues an alert but cannot send it', () => {
 })
 
 describe('a console at the end of the list', () => {
-  const consoleBeside = (real: object[]) => {
+  const consoleBeside = (real: object[], isDemo = false) => {
     const printed: string[] = []
     const settings = parseGateways(JSON.stringify([...real, { kind: 'console' }]))
-    const surroundings = { runtime: new FakeRuntime(), write: (text: string) => void printed.push(text) }
+    const surroundings = {
+      runtime: new FakeRuntime(),
+      write: (text: string) => void printed.push(text),
+      isDemo,
+    }
     return { printed, console: createGateways(settings, surroundings).at(-1) as Gateway }
   }
 
@@ -163,8 +167,17 @@ describe('a console at the end of the list', () => {
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'real' })
   })
 
-  test('accepts every alert if it is the only gateway, as in the demo', async () => {
+  test('fails outside the demo even if it is the only gateway, and prints no link', async () => {
     const { printed, console } = consoleBeside([])
+    const context = { ...sendingThrough(monitor.context, [console]), publicUrl: 'https://scout.example' }
+    await sendNextNotification(context)
+    expect(await notification()).toMatchObject({ state: 'pending', accepted_at: null })
+    expect(printed.join()).toContain('DOWN Mail of Example')
+    expect(printed.join()).not.toContain('/a/')
+  })
+
+  test('accepts every alert in the demo, if it is the only gateway', async () => {
+    const { printed, console } = consoleBeside([], true)
     await send(console)
     expect(printed.join()).toContain('DOWN Mail of Example')
     expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'console' })

@@ -38,6 +38,7 @@ async function installation() {
     DATA_DIR: dataDir,
     DATABASE_URL: relay.url,
     MAILSCOUT_OPERATOR_KEY: operatorKey,
+    MAILSCOUT_TRIAL: 'on',
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
     MAILSCOUT_HEARTBEAT_URL: `http://127.0.0.1:${(service.address() as AddressInfo).port}/ping`,
   })

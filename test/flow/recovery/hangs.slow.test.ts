@@ -42,6 +42,7 @@ function settingsOf(name: string) {
   execFileSync('mkfifo', [join(root, `${name}.pipe`)])
   return {
     DATA_DIR: withPreparedDatabase(join(folder, 'data')),
+    MAILSCOUT_TRIAL: 'on',
     MAILSCOUT_OPERATOR_PHONE: '+61491570006',
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
     MAILSCOUT_BACKUP_KEEP: '0',

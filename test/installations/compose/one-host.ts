@@ -34,7 +34,7 @@ const stopServer = () => sh(`docker restart -t 0 ${server}`)
 async function run(from: string): Promise<void> {
   await sh(`docker run -d --name ${name} --stop-timeout 25 -p 127.0.0.1:${port}:8080 -v ${name}:/data \
     --network ${prefix} --dns 127.0.0.1 -e MAILSCOUT_NTP=off -e MAILSCOUT_OPERATOR_KEY=${key} \
-    -e MAILSCOUT_ALLOW_TARGETS=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16 ${from}`)
+    -e MAILSCOUT_TRIAL=on -e MAILSCOUT_ALLOW_TARGETS=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16 ${from}`)
   await soon('the probe', async () => (await api.get<List>('/v1/probes')).data[0]?.state === 'connected')
 }
 

@@ -59,6 +59,7 @@ export function createInstallation(folder: string, dns: string) {
         PORT: String(ports.coordinator),
         PUBLIC_URL: url,
         MAILSCOUT_OPERATOR_KEY: operatorKey,
+        MAILSCOUT_TRIAL: 'on',
         MAILSCOUT_OPERATOR_PHONE: '+61400000001',
         MAILSCOUT_REFERENCES: `scout@${demoDomains.reference}=${addressOf('reference')}`,
         MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',

@@ -51,6 +51,7 @@ export function testSettings({
       rdap_enabled: null,
       rdap_bootstrap_url: null,
       destination_networks: null,
+      is_demo: false,
       dns_servers: dnsServers,
     },
     network,

@@ -16,7 +16,7 @@ type KindName = keyof typeof kinds
 /** Each kind adds the settings in its `fields`. */
 export type GatewaySettings = { readonly kind: KindName; readonly name: string; readonly links?: boolean }
 
-/** By default, as in the demo, messages are printed on the terminal. */
+/** By default, messages are only printed. */
 export const defaultGateways: GatewaySettings[] = [{ kind: 'console', name: 'console' }]
 
 const gatewaysMax = 10
@@ -150,13 +150,13 @@ const canonical = (settings: GatewaySettings): string =>
 
 export function createGateways(
   settings: readonly GatewaySettings[],
-  surroundings: Omit<GatewayContext, 'isDemo'>,
+  { isDemo = false, ...surroundings }: Omit<GatewayContext, 'isDemo'> & { isDemo?: boolean },
   fingerprint?: Fingerprint,
 ): Gateway[] {
-  const around = { ...surroundings, isDemo: settings.every(({ kind }) => kind === 'console') }
+  const around = { ...surroundings, isDemo: isDemo && settings.every(({ kind }) => kind === 'console') }
   return settings.map((gateway) => ({
-    ...kindNamed(gateway.kind).create(gateway as never, around),
     links: gateway.links ?? true,
+    ...kindNamed(gateway.kind).create(gateway as never, around),
     fingerprint: () => fingerprint?.(canonical(gateway)),
   }))
 }

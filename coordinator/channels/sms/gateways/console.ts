@@ -1,10 +1,10 @@
 /**
- * Prints messages on the terminal instead of sending them. If no other gateway is set, as in the demo, they
- * count as accepted. Next to a real gateway they count as rejected, so the notification is retried.
+ * Prints messages on the terminal instead of sending them. In the demo, where somebody is watching, they
+ * count as accepted. Otherwise they count as rejected, so the notification is retried.
  */
-import { MailscoutError } from '../../../../common/errors.ts'
 import { printable } from '../../../../common/printable.ts'
 import type { KindOf } from './kind.ts'
+import { Rejection } from './rejection.ts'
 
 /** Fits a terminal of 80 columns. */
 const lineWidth = 64
@@ -18,6 +18,8 @@ export const consoleKind: KindOf<Record<never, never>> = {
     return {
       name,
       kind,
+      // Whoever reads the log could acknowledge with a link.
+      ...(!isDemo && { links: false }),
       async send({ to, text, reference }) {
         if (isDemo || !printed.has(reference)) {
           write(`\n${frame(`SMS to ${to}`, wrap(text), `reference ${reference}`).join('\n')}\n\n`)
@@ -26,7 +28,7 @@ export const consoleKind: KindOf<Record<never, never>> = {
         const [oldest] = printed
         if (printed.size >= printedMax && oldest !== undefined) printed.delete(oldest)
         printed.add(reference)
-        throw new MailscoutError('GATEWAY_REFUSED', 'it only prints messages and cannot reach a phone')
+        throw new Rejection('account', 'it only prints messages and cannot reach a phone')
       },
     }
   },

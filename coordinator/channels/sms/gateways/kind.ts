@@ -10,7 +10,7 @@ export type GatewayContext = {
   network?: Network
   /** Where the kind `console` prints. */
   write: (text: string) => void
-  /** True if no configured gateway can reach a phone. */
+  /** Somebody watches the terminal, and no gateway can reach a phone. */
   isDemo: boolean
 }
 
