@@ -4,6 +4,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { Identifiers } from '../core/access/identifiers.ts'
 import type { Account } from '../core/incidents/account/account.ts'
 import type { Alert } from '../core/notifications/alert.ts'
+import type { Cause } from '../core/notifications/blame.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Message } from '../core/notifications/message.ts'
 import type { Receipts } from '../core/notifications/receipts.ts'
@@ -85,6 +86,10 @@ export type Sent = {
   outcome: 'accepted' | 'unavailable' | 'unknown' | 'refused' | 'gone'
   /** The provider's response or what went wrong, without secrets. */
   said: string
+  /** Why it failed, and thereby whose failure it was. Absent if the response does not tell. */
+  cause?: Cause | undefined
+  /** The key of the shared account that was used. For an SMS, `attempts` name the gateways instead. */
+  carrier?: string
   providerId?: string | undefined
   /** The provider has agreed to report the delivery. */
   givesReceipt?: boolean | undefined

@@ -48,7 +48,14 @@ export async function sendTo(
   const attempts = sent.attempts?.map((one) =>
     one.error === undefined ? one : { ...one, error: hide(one.error) },
   )
-  return { ...sent, providerId, said: hide(sent.said), ...(attempts && { attempts }) }
+  const cause = sent.cause ?? (sent.outcome === 'gone' ? 'address' : undefined)
+  return {
+    ...sent,
+    ...(cause && { cause }),
+    providerId,
+    said: hide(sent.said),
+    ...(attempts && { attempts }),
+  }
 }
 
 export const fitToStore = (said: string): string =>

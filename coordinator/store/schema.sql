@@ -325,6 +325,8 @@ create table destination_states (
   failed_at timestamptz,
   is_rejected boolean not null default false,
   review_at timestamptz,
+  cause text,
+  opted_out_at_gateway text,
   unique nulls not distinct (address, customer_id)
 );
 create index destination_states_to_review on destination_states (review_at) where review_at is not null;
@@ -740,11 +742,14 @@ create table gateway_states (
   said text,
   is_certain boolean not null default false,
   unavailable_since timestamptz,
-  rejected_numbers int[] not null default '{}'::int[],
   affects_alerts boolean not null default false,
   delivered_at timestamptz,
   blocked_at timestamptz,
-  blocked_said text
+  blocked_said text,
+  cause text,
+  blocked_cause text,
+  rejected jsonb not null default '[]',
+  undelivered jsonb not null default '[]'
 );
 grant select, insert, update on gateway_states to mailscout_app;
 
@@ -1884,7 +1889,7 @@ create index sms_tests_by_address on sms_tests (address, id desc);
 create index sms_tests_by_creation on sms_tests (created_at);
 create index sms_tests_by_customer on sms_tests (customer_id, id desc);
 create index sms_tests_of_gateway on sms_tests (gateway_fingerprint, id)
-  where customer_id is null or (receipt ->> 'cause') = 'sender';
+  where customer_id is null or receipt ? 'cause';
 alter table sms_tests enable row level security, force row level security;
 create policy customer on sms_tests using (customer_matches(customer_id))
   with check (customer_matches(customer_id));

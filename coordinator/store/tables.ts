@@ -217,6 +217,8 @@ export type Tables = {
     failed_at: number | null
     is_rejected: boolean
     review_at: number | null
+    cause: string | null
+    opted_out_at_gateway: string | null
   }
   discoveries: {
     id: string
@@ -479,11 +481,14 @@ export type Tables = {
     said: string | null
     is_certain: boolean
     unavailable_since: number | null
-    rejected_numbers: number[]
     affects_alerts: boolean
     delivered_at: number | null
     blocked_at: number | null
     blocked_said: string | null
+    cause: string | null
+    blocked_cause: string | null
+    rejected: unknown
+    undelivered: unknown
   }
   gathered_warnings: {
     customer_id: string

@@ -1,21 +1,6 @@
 /** Recognizes bounces in which a relay says that our account may not send. Pure. */
+import { isSendingLimit } from '../../common/smtp/sending-limits.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 
-/** Only the sender's limits. A full mailbox is a quota too, but it is the customer's. */
-const senderLimits: readonly RegExp[] = [
-  // Gmail: "You have reached a limit for sending mail", "Daily user sending limit exceeded"
-  /\blimit for sending\b/i,
-  /\b(sending|submission|outbound|outgoing|relay)( (mail|message|rate))* (limit|quota)/i,
-  // Microsoft 365: a restricted user, a tenant over its limits
-  /\bSubmissionQuotaExceeded|\bbad outbound sender\b|\b5\.7\.(23[236]|50[12]|70[58]|750)\b|\b5\.1\.90\b/i,
-  /\b(not|n't) recognized as a valid sender\b|\breached your (daily|24[- ]hour) limit\b/i,
-  // cPanel: "Domain example.org has exceeded the max emails per hour"
-  /\bexceeded the max (e-?mails|defers and failures) per (hour|day)\b/i,
-  // Policy services in front of Postfix and Exim
-  /\b(sender|user|account|daily|hourly) (has |is )?(exceeded|reached|over) (\w+ ){0,3}(messages|e-?mails) /i,
-  /\b(daily|hourly) (message |e-?mail )?(limit|quota)\b|\btoo many (messages|e-?mails) sent\b/i,
-  /\b(outgoing|outbound) (mail|e-?mail|messages)\b.{0,60}\b(suspended|disabled)\b/i,
-]
-
 export const isQuotaBounce = ({ dsn_status = '', dsn_words = '' }: ResultDetail): boolean =>
-  senderLimits.some((pattern) => pattern.test(`${dsn_status} ${dsn_words}`))
+  isSendingLimit(`${dsn_status} ${dsn_words}`)

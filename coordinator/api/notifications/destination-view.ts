@@ -31,8 +31,10 @@ export function showDestination(
       disabled_reason === null
         ? (noticeOf(method, outlets) ??
           (failing_reason && `keeps failing: ${failing_reason.replace(/\.$/, '')}`))
-        : `is disabled after the response: ${disabled_reason}`,
-    ...(kind === 'sms' ? {} : { disabled: disabled_reason !== null }),
+        : kind === 'sms'
+          ? 'has opted out, and gets no SMS until its owner texts START to the sender'
+          : `is disabled after the response: ${disabled_reason}`,
+    ...(kind === 'sms' && disabled_reason === null ? {} : { disabled: disabled_reason !== null }),
     ...(answered_ms !== null && { answered_at: isoTime(answered_ms) }),
     ...(test_received_ms !== null && { test_received_at: isoTime(test_received_ms) }),
   }

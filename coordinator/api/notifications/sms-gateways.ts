@@ -23,6 +23,7 @@ export function registerSmsGateways(app: ApiServer, context: ApiContext): void {
         name,
         kind,
         links,
+        sender_is_name: callbacks?.senderIsName ?? false,
         status: known ? gatewayStatus(known).status : null,
         finding: known ? gatewayText(known, runtime.wallMs()) : null,
         unanswered_id: known?.test?.arrived === null ? known.test.id : null,

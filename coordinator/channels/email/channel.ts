@@ -4,7 +4,6 @@ import { createSecureContext } from 'node:tls'
 import type { SendMailOptions } from 'nodemailer'
 import MailComposer from 'nodemailer/lib/mail-composer'
 import { DialogueFailure, formatResponse } from '../../../common/dialogue/failure.ts'
-import { loginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { smtpTlsOf, withTlsRemedy } from '../../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
@@ -12,8 +11,10 @@ import type { Runtime } from '../../../common/runtime.ts'
 import { createAccountResolver } from '../../../common/smtp/mx.ts'
 import { machineName, submitMail } from '../../../common/smtp/submit.ts'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
+import { accountKeys } from '../../core/notifications/accounts.ts'
 import type { Channel, Sent } from '../channel.ts'
 import type { SmtpAccount } from './account.ts'
+import { failureOf } from './failures.ts'
 import { bodyOf, mailOf } from './render.ts'
 
 /** For the connection, the greeting and TLS. */
@@ -42,11 +43,15 @@ export const email: Channel = {
   async send({ address }, outgoing, { outlets: { smtp }, runtime }) {
     if (smtp === null) return noAccount
     const sent = await sendMail(smtp, mailOf(smtp.from, address, outgoing), runtime)
-    return outgoing.account === undefined ? sent : { ...sent, text: bodyOf(outgoing) }
+    return { ...sent, carrier: accountKeys.email, ...(outgoing.account && { text: bodyOf(outgoing) }) }
   },
 }
 
-export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for alert e-mails is set up' }
+export const noAccount: Sent = {
+  outcome: 'unavailable',
+  cause: 'account',
+  said: 'no account for alert e-mails is set up',
+}
 
 /** How to reach the account's server and log in. */
 export async function sessionOf(smtp: SmtpAccount) {
@@ -91,19 +96,6 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
     // A permission that is granted later is only in a new token.
     if (error instanceof DialogueFailure && error.stage === 'auth') smtp.tokens?.forget()
     const reasonCode = error instanceof DialogueFailure ? error.reasonCode : undefined
-    return { outcome: outcomeOf(error), said: withTlsRemedy(errorMessage(error), reasonCode) }
+    return { ...failureOf(error), said: withTlsRemedy(errorMessage(error), reasonCode) }
   }
-}
-
-/**
- * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a problem with
- * the account, which may be corrected during the outage. A retry has the same Message-ID.
- */
-function outcomeOf(error: unknown): Sent['outcome'] {
-  if (!(error instanceof DialogueFailure)) return 'unavailable'
-  const { acceptedUnknown, category, stage, reply } = error
-  if (acceptedUnknown) return 'unknown'
-  if (loginAdvice(reply?.text ?? '') !== undefined) return 'unavailable'
-  const isAboutMessage = stage === 'data' || stage === 'accept' || /\b5\.1\.[1-3]\b/.test(reply?.text ?? '')
-  return category === 'permanent' && isAboutMessage ? 'refused' : 'unavailable'
 }

@@ -15,10 +15,13 @@ export function hasErrorInBody(answer: Answer): boolean {
 }
 
 /** Some services always send the member, with a value that means "none". */
-function isError(value: unknown): boolean {
+export function isError(value: unknown): boolean {
   if (typeof value === 'string') return !/^($|(0+|ok|success|none|null|false|no errors?)\b)/i.test(value)
   return typeof value === 'object' && value !== null ? Object.values(value).some(isError) : Boolean(value)
 }
 
-/** Such as a sign-in page, or the chat's own page if its link was entered instead of the webhook's. */
-export const isWebPage = ({ body }: Answer): boolean => /^\s*<(!doctype html|html)\b/i.test(body)
+/** An XML declaration or comments may come first. */
+const pageStart = /^\s*(<[?!][^>]*>\s*)*<(!doctype html|html|head|body|meta|script|title)[\s>]/i
+
+/** Such as a sign-in page, a parked domain, or the chat's own page in place of its webhook. */
+export const isWebPage = ({ body }: Answer): boolean => pageStart.test(body.slice(0, 2000))

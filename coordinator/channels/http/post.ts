@@ -39,7 +39,7 @@ function usualMeaning(answer: Answer): Sent {
   const outcome = outcomeOf(status)
   if (outcome === 'accepted' && isWebPage(answer)) return refused('with a web page: check the URL')
   if (outcome === 'accepted' && hasErrorInBody(answer)) return refused(body)
-  return { outcome, said: `${status} ${body}` }
+  return { outcome, said: `${status} ${body}`, ...(status === 413 && { cause: 'content' }) }
 }
 
 /** Includes 401, 403 and 404, because a token or a proxy may be corrected during the outage. */

@@ -3,12 +3,15 @@ import type { Static, TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
 import { printable } from '../../../common/printable.ts'
+import type { Cause } from '../../core/notifications/blame.ts'
 import type { Answer } from './exchange.ts'
 
 export type Verdict = {
   outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
   /** The provider's response text. Defaults to the response body. */
   response?: string | undefined
+  /** Of a rejection, by the provider's code. Null: it has several, whatever the words suggest. */
+  cause?: Cause | null | undefined
   /** Our explanation, appended to the error message. */
   note?: string | undefined
   providerId?: string | undefined

@@ -1,5 +1,8 @@
 /** JSON is posted to the ntfy server's root, because at the topic's URL it would become the message text. */
+import { createHash } from 'node:crypto'
 import { Type } from 'typebox'
+import { accountKeys, publicNtfyKey } from '../../core/notifications/accounts.ts'
+import { causesByCode, isAccountCause } from '../../core/notifications/blame.ts'
 import type { Channel } from '../channel.ts'
 import { matching, readUrl } from '../fields.ts'
 import { post, postJson } from '../http/post.ts'
@@ -7,7 +10,20 @@ import { parsed } from '../http/verdict.ts'
 import { publicationOf } from './render.ts'
 
 const Published = Type.Object({ id: Type.String() })
-const Refusal = Type.Object({ error: Type.String() })
+const Refusal = Type.Object({ error: Type.String(), code: Type.Optional(Type.Number()) })
+
+const causeOfCode = causesByCode({
+  content: [40014, 41301, 41303],
+  address: [40009, 40010, 40101, 40301],
+  limit: [42908],
+  outage: [42901, 42909, 42911],
+})
+
+/** Hashed, because the server may be a customer's. */
+const keyOf = ({ host, hostname }: URL): string =>
+  hostname === 'ntfy.sh'
+    ? publicNtfyKey
+    : accountKeys.ntfy + createHash('sha256').update(host).digest('hex').slice(0, 16)
 
 export const ntfy: Channel = {
   title: 'Push message (ntfy)',
@@ -37,19 +53,23 @@ export const ntfy: Channel = {
       read: matching(/^[!-~]{1,500}$/, 'ASCII without spaces'),
     },
   },
-  send({ address, token }, outgoing, way) {
+  async send({ address, token }, outgoing, way) {
     const root = new URL(address)
     const topic = root.pathname.slice(root.pathname.lastIndexOf('/') + 1)
     root.pathname = root.pathname.slice(0, -topic.length)
     const login = token === undefined ? {} : { authorization: `Bearer ${token}` }
-    return post('ntfy', postJson(root, publicationOf(topic, outgoing), login), way, (answer) => {
+    const sent = await post('ntfy', postJson(root, publicationOf(topic, outgoing), login), way, (answer) => {
       const refusal = parsed(Refusal, answer)
-      if (refusal !== undefined) return { said: `${answer.status} ${refusal.error}` }
+      if (refusal !== undefined)
+        return { said: `${answer.status} ${refusal.error}`, cause: causeOfCode(refusal.code) }
       if (answer.status !== 200) return undefined
       const providerId = parsed(Published, answer)?.id
       return providerId === undefined
         ? { outcome: 'refused', said: '200, but the response is not that of an ntfy server' }
         : { providerId, said: `200 published as ${providerId}` }
     })
+    // Without a login, a server's limits are for our IP address, and so all customers share them.
+    if (token === undefined && root.username + root.password === '') return { ...sent, carrier: keyOf(root) }
+    return isAccountCause(sent.cause) ? { ...sent, cause: undefined } : sent
   },
 }

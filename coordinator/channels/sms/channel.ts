@@ -1,4 +1,5 @@
 /** SMS, through the `gateways` in their order. core/notifications/sms writes the text. */
+import { whoseFailure } from '../../core/notifications/blame.ts'
 import { withGateway } from '../../core/notifications/failed-attempts.ts'
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
@@ -78,14 +79,21 @@ export const sms: Channel = {
       ...before,
       ...attempts.map(({ gateway, error, outcome }) => withGateway(gateway, error ?? outcome)),
     ]
+    // The destination hears of the cause that is its own, if a gateway has named one.
+    const { cause } =
+      attempts.findLast((one) => whoseFailure(one.cause) === 'destination') ??
+      attempts.find((one) => one.cause === undefined) ??
+      attempts.at(-1) ??
+      {}
     // Retry even after a rejection. The cause may be lack of credit or a wrong password, which can be fixed
     // during the outage, and not all gateways distinguish these from a nonexistent number.
     const isUnknown = last.outcome !== 'failed'
     const inDoubt = isUnknown || first.outcome === 'unknown'
     return {
-      outcome: isUnknown ? 'unknown' : 'unavailable',
+      outcome: isUnknown ? 'unknown' : cause === 'opt_out' ? 'gone' : 'unavailable',
+      cause,
       inDoubt,
-      said: said.join('; '),
+      said: said.join('; ') || 'no gateway may send to this number',
       attempts,
       gateways,
     }

@@ -53,6 +53,7 @@ export const telegram: Channel = {
           const sent: Partial<Sent> = { said: `${answer.status} ${description}` }
           if (answer.status === 200) sent.outcome = 'refused'
           if (gone.test(description)) sent.outcome = 'gone'
+          if (/is too long/i.test(description)) sent.cause = 'content'
           if (parameters?.retry_after !== undefined) sent.retryAfterMs = parameters.retry_after * 1000
           return sent
         },

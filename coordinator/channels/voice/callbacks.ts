@@ -1,5 +1,6 @@
 import type { Receipt } from '../../core/notifications/receipts.ts'
 import type { Callback } from '../http/callback.ts'
+import { failedReceipt } from '../http/twilio-errors.ts'
 
 /** Appended to the call's status callback URL. */
 export const keyPath = '/key'
@@ -17,6 +18,7 @@ const endings = new Map<unknown, Receipt['delivery']>([
 export function readCallStatus({ body }: Callback): Receipt | null {
   const said = body.get('CallStatus') ?? ''
   const delivery = endings.get(said)
+  if (delivery === 'failed') return failedReceipt(said, body.get('ErrorCode') ?? undefined)
   return delivery === undefined ? null : { delivery, said }
 }
 

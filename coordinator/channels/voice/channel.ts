@@ -1,10 +1,14 @@
 /** A phone call through the operator's Twilio account. */
+import { accountKeys } from '../../core/notifications/accounts.ts'
+import { isAccountCause } from '../../core/notifications/blame.ts'
 import type { Channel, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
 import { post, type ResponseReader } from '../http/post.ts'
 import { canCallBack } from '../http/reach.ts'
-import { Created, refusalIn, twilioRequest, urlDefault } from '../http/twilio-api.ts'
+import { Created, refusalIn, retryOptions, twilioRequest, urlDefault } from '../http/twilio-api.ts'
+import { twilioCause } from '../http/twilio-errors.ts'
 import { parsed, unreadable } from '../http/verdict.ts'
 import { phoneNumber } from '../sms/channel.ts'
+import { causeOf } from '../sms/gateways/rejection.ts'
 import { callError, numberOf, type VoiceAccount } from './account.ts'
 import { keyPath } from './callbacks.ts'
 import { twimlOf } from './render.ts'
@@ -22,10 +26,11 @@ export const voice: Channel = {
   },
   async send({ address }, outgoing, way) {
     const twilio = way.outlets.voice
-    if (twilio === null) return { outcome: 'unavailable', said: 'phone calls are not set up' }
+    if (twilio === null)
+      return { outcome: 'unavailable', cause: 'account', said: 'phone calls are not set up' }
     const to = numberOf(address)
     const error = callError(twilio, to)
-    if (error !== null) return { outcome: 'refused', said: `the number ${error}` }
+    if (error !== null) return { outcome: 'refused', cause: 'address', said: `the number ${error}` }
     const { receiptUrl } = outgoing
     if (receiptUrl !== undefined && canCallBack(twilio.url ?? urlDefault, receiptUrl)) {
       const sent = await call(twilio, to, outgoing, receiptUrl, way)
@@ -35,7 +40,7 @@ export const voice: Channel = {
   },
 }
 
-function call(
+async function call(
   twilio: VoiceAccount,
   to: string,
   outgoing: OutgoingMessage,
@@ -43,16 +48,29 @@ function call(
   way: SendOptions,
 ): Promise<Sent> {
   const keyUrl = receiptUrl === null || outgoing.link === null ? null : receiptUrl + keyPath
-  const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl }
+  const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl + retryOptions }
   const fields = { To: to, From: twilio.sender, Twiml: twimlOf(outgoing, keyUrl), ...status }
-  return post('twilio', twilioRequest(twilio, 'Calls', fields), { ...way, isCustomers: false }, read)
+  const sent = await post(
+    'twilio',
+    twilioRequest(twilio, 'Calls', fields),
+    { ...way, isCustomers: false },
+    read,
+  )
+  const isOutage = sent.cause === undefined && (sent.outcome === 'unavailable' || sent.outcome === 'unknown')
+  return { ...sent, carrier: accountKeys.voice, ...(isOutage && { cause: 'outage' }) }
 }
 
 const read: ResponseReader = (answer) => {
   const { status } = answer
   if (status >= 300) {
     const refusal = refusalIn(answer)
-    return refusal === undefined ? undefined : { said: `${status} ${refusal}` }
+    const byCode = twilioCause(refusal?.code)
+    const cause = byCode === undefined && status < 500 ? causeOf(status, refusal?.text ?? '') : byCode
+    const outcome = isAccountCause(cause) ? 'unavailable' : cause === undefined ? undefined : 'refused'
+    return {
+      ...(refusal && { said: `${status} ${refusal.text}` }),
+      ...(outcome && { outcome, cause: cause ?? undefined }),
+    }
   }
   const started = parsed(Created, answer)
   if (started === undefined) return { outcome: 'unknown', said: `${status} ${unreadable.note}` }

@@ -18,6 +18,11 @@ export const SmsGateway = Type.Object({
   ),
   finding: field(orNull(Text), 'The status in words', 'A test SMS through twilio arrived 2 h ago.'),
   unanswered_id: field(orNull(Id), 'Its newest test SMS, if nobody has said whether that arrived', null),
+  sender_is_name: field(
+    Type.Boolean(),
+    'True if it could pass on replies, but sends under a name, to which nobody can reply',
+    false,
+  ),
   reply_url: field(
     orNull(Text),
     'The URL to enter at the provider for incoming SMS. It is a secret: null for a read-only key, and for ' +

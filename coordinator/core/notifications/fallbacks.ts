@@ -1,4 +1,5 @@
 /** Chooses the contact methods through which to report that another method does not work. */
+import { type Cause, whoseFailure } from './blame.ts'
 import { accountChannels } from './capacity.ts'
 import { type ChannelKind, isPaid, isSystem } from './channels.ts'
 
@@ -18,6 +19,6 @@ export function chooseFallbacks<M extends Method>(methods: readonly M[]): M[] {
   return own.size === 0 ? ranked.slice(0, 1) : [...own.values()].flatMap((theirs) => theirs.slice(0, 1))
 }
 
-/** Only the operator can fix an account, and its other destinations would fail too. */
-export const mayBeAccountProblem = (channel: ChannelKind, isRejected: boolean): boolean =>
-  accountChannels.includes(channel) && !isRejected
+/** A failure without a known cause may be the account's, which only the operator can fix. */
+export const mayBeAccountProblem = (channel: ChannelKind, cause: Cause | null): boolean =>
+  accountChannels.includes(channel) && whoseFailure(cause) === 'unclear'

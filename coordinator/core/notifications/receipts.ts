@@ -1,9 +1,10 @@
 import { minuteMs } from '../../../common/durations.ts'
+import type { Cause } from './blame.ts'
 import type { ChannelKind } from './channels.ts'
 import { type GatewayName, isConsole } from './sms/delivery.ts'
 
-/** `unanswered` is for calls only. `cause`: a carrier blocked the sender, and not the number. */
-export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string; cause?: 'sender' }
+/** `unanswered` is for calls only. `cause`: why it failed, if the provider says so. */
+export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string; cause?: Cause }
 /** Keyed by gateway name. */
 export type Receipts = Partial<Record<string, Receipt>>
 
@@ -51,10 +52,11 @@ export function evaluateReceipts(
   const isAnyLeft = untried(gateways, receipts).some(
     (one) => !isConsole(one) && !queued_by.includes(one.name),
   )
+  const isWanted = !is_handled && receipt.cause !== 'opt_out'
   return {
     ...receipt,
     gateway,
-    failsOver: receipt.delivery === 'failed' && channel === 'sms' && !is_handled && isAnyLeft,
+    failsOver: receipt.delivery === 'failed' && channel === 'sms' && isWanted && isAnyLeft,
   }
 }
 
@@ -70,7 +72,7 @@ export function usableGateways<G extends GatewayName>(
   const left = untried(gateways, receipts)
   const usable = left.every(isConsole) ? gateways : left
   if (undeliveredBy.length === 0) return usable
-  // The console accepts everything, so it must not move ahead of a real gateway.
+  // The console delivers nothing, so it must not move ahead of a real gateway.
   const rank = (one: G) => (isConsole(one) ? undeliveredBy.length : undeliveredBy.lastIndexOf(one.name))
   return usable.toSorted((a, b) => rank(a) - rank(b))
 }

@@ -17,7 +17,7 @@ import type { AlikeRefusals } from '../monitors/forwards/refusals.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
 import type { SlowingLimit } from '../monitors/quotas/allowances.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
-import type { GatewayEvidence } from '../notifications/sms/delivery.ts'
+import type { AccountEvidence, GatewayEvidence } from '../notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { DiskUse } from '../operations/disk-use.ts'
@@ -187,6 +187,7 @@ export interface InstallationEvidence {
   sms_overages: readonly SmsOverage[]
   /** All but the console. */
   sms_gateways: readonly GatewayEvidence[]
+  alert_accounts?: readonly AccountEvidence[]
   /** Known only once the probes have been reviewed. `fleet_ids`: the probes that should be testing. */
   probe_faults?: { faults: readonly TracedFault[]; fleet_ids: readonly string[] }
 }

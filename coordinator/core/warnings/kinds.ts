@@ -6,6 +6,7 @@ import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
 import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
 import { destinationDisabled } from './kinds/destination/disabled.ts'
 import { destinationFailing } from './kinds/destination/failing.ts'
+import { alertAccountFailing, smsGatewayFailing } from './kinds/installation/alert-accounts.ts'
 import { workFailing } from './kinds/installation/background-work.ts'
 import { backupFailing } from './kinds/installation/backup.ts'
 import { certificateExpiring } from './kinds/installation/certificate.ts'
@@ -19,7 +20,6 @@ import { limitSlows } from './kinds/installation/sending-limit.ts'
 import { sharedCause } from './kinds/installation/shared-cause.ts'
 import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
-import { smsGatewayFailing } from './kinds/installation/sms-gateway.ts'
 import { upgradeWithoutBackup } from './kinds/installation/upgrade-backup.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
@@ -118,6 +118,7 @@ const bySubject = {
     forward_mailbox: forwardMailboxFailing,
     forwards_refused: forwardsRefused,
     sms_gateway: smsGatewayFailing,
+    alert_account: alertAccountFailing,
     background_work: workFailing,
     silence: silentMonitors,
     sms_exceeded: smsExceeded,

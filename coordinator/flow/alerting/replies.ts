@@ -21,6 +21,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { listMessagesTo, type PhoneMessage } from '../../store/notifications/sent-messages.ts'
 import { hasTestSince, lockNumber, noteReply } from '../../store/notifications/sms-replies.ts'
 import type { Transaction } from '../context.ts'
+import { optIn, optOut } from '../notifications/opt-outs.ts'
 import { writeNotifications } from '../notifications/write-notifications.ts'
 import {
   type AcknowledgementScope,
@@ -44,9 +45,9 @@ export async function takeReply(
 ): Promise<ReplyOutcome | 'repeat'> {
   const { sql } = tx
   if (!(await noteReply(sql, gateway, reply.id))) return 'repeat'
-  const reading = readReply(reply.text)
-  const isNumber = /^\+\d{7,15}$/.test(reply.from)
+  const isNumber = isPhone(reply.from)
   if (isNumber) await lockNumber(sql, reply.from)
+  const reading = await applyKeyword(tx, gateway, reply, readReply(reply.text))
   const messages = isNumber ? await listMessagesTo(sql, reply.from, codesIn(reading)) : []
   const [newest] = messages
   if (newest === undefined) {
@@ -69,6 +70,20 @@ export async function takeReply(
   }
   return handled.outcome
 }
+
+/** An opt-out holds even if the number has had no alert. "Yes" is a keyword only after one. */
+async function applyKeyword(
+  tx: Transaction,
+  gateway: string,
+  { from }: Reply,
+  reading: Reading,
+): Promise<Reading> {
+  if (!isPhone(from)) return reading
+  if (reading.kind === 'opt_out') await optOut(tx, from, gateway)
+  return reading.kind === 'opt_in' && !(await optIn(tx.sql, from)) ? { kind: 'other' } : reading
+}
+
+const isPhone = (from: string): boolean => /^\+\d{7,15}$/.test(from)
 
 async function withStandings(
   sql: Sql,

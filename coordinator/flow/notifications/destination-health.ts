@@ -6,7 +6,7 @@ import { countFailure, markFailing } from '../../store/notifications/destination
 import { type DestinationKey, disableDestination } from '../../store/notifications/destinations.ts'
 import type { Transaction } from '../context.ts'
 
-type Failure = Pick<Sent, 'outcome' | 'said'> & {
+type Failure = Pick<Sent, 'outcome' | 'said' | 'cause'> & {
   channel: ChannelKind
   isMonthlyTest: boolean
   isUndelivered?: true
@@ -17,9 +17,9 @@ export async function recordFailure(
   key: DestinationKey,
   failure: Failure,
 ): Promise<void> {
-  const { outcome, said: reason, channel, isMonthlyTest, isUndelivered = false } = failure
+  const { outcome, said: reason, channel, isMonthlyTest, isUndelivered = false, cause = null } = failure
   if (outcome === 'gone') return await disableDestination(sql, key, reason)
   const isRejected = outcome === 'refused'
-  const count = await countFailure(sql, key, { channel, isRejected, isUndelivered })
+  const count = await countFailure(sql, key, { channel, isRejected, isUndelivered, cause })
   if (countsAsFailing(count, { isRejected, isMonthlyTest })) await markFailing(sql, key, reason)
 }

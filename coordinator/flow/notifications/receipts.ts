@@ -4,16 +4,17 @@
  */
 
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import { countsAgainstDestination } from '../../core/notifications/blame.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/notifications/receipts.ts'
 import { announce } from '../../store/db/announce.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { destinationKeyOf } from '../../store/notifications/destinations.ts'
-import { noteBlock, noteDelivery } from '../../store/notifications/gateway-states.ts'
 import {
   addReceipt,
   changeDelivery,
   claimDueReceipts,
   type DueNotification,
+  findAddress,
   keepWaiting,
   lockReceiptsOf,
   receiptsToEvaluate,
@@ -22,6 +23,8 @@ import { noteTestReceipt } from '../../store/notifications/tests.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 import { recordFailure } from './destination-health.ts'
+import { recordReceipt } from './gateway-health.ts'
+import { optOut } from './opt-outs.ts'
 import { logOutcome } from './record-attempt.ts'
 
 const events = {
@@ -45,6 +48,8 @@ export function takeReceipt(
     if (await addReceipt(sql, id, gateway, kept))
       for (const due of await lockReceiptsOf(sql, id)) await evaluateDue({ ...context, sql }, due)
     else await noteTestReceipt(sql, id, kept)
+    const address = receipt.cause === 'opt_out' ? await findAddress(sql, id) : undefined
+    if (address !== undefined) await optOut({ ...context, sql }, address, gateway)
   })
 }
 
@@ -70,21 +75,19 @@ async function evaluateDue(tx: Transaction, notification: DueNotification): Prom
   })
   const key = destinationKeyOf(notification)
   const { channel, kind } = notification
+  const isAccounts = await recordReceipt(sql, notification, change)
   if (failsOver) await announce(tx.sql, 'pages')
   // Without a receipt we know that the gateway works, but not that the number does.
   else if (delivery !== 'failed') await clearFailures(sql, key, { unlessUndelivered: delivery === 'missing' })
-  else if (cause !== 'sender')
+  else if (!isAccounts && cause !== 'opt_out' && countsAgainstDestination(cause))
     await recordFailure(tx, key, {
       outcome: 'refused',
       said: `not delivered (${said})`,
+      cause,
       channel,
       isMonthlyTest: kind === 'test',
       isUndelivered: true,
     })
-  if (channel === 'sms' && gateway === notification.gateway) {
-    if (delivery === 'delivered') await noteDelivery(sql, notification.id)
-    else if (cause === 'sender') await noteBlock(sql, notification.id, said ?? delivery)
-  }
   if (delivery === 'failed')
     logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
 }

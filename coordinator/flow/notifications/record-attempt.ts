@@ -9,6 +9,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { type DestinationKey, holdDestination } from '../../store/notifications/destinations.ts'
 import { listLoggedFailures } from '../../store/notifications/failed-attempts.ts'
+import { noteAcceptance } from '../../store/notifications/gateway-states.ts'
 import {
   acceptNotification,
   type ClaimedNotification,
@@ -35,8 +36,9 @@ export async function recordSent(
   } = sent
   const tried = sent.attempts && { attempts: sent.attempts }
   const { database, coordinatorId } = context
-  const { carrier, blamesDestination } = await recordAttempts(database.system, sent, {
-    address: notification.address,
+  const { carrier, blamesDestination, blamesAccount } = await recordAttempts(context, sent, {
+    ...key,
+    channel: notification.channel,
     is: notification.attempts > 1 ? 'retry' : 'first_attempt',
   })
   return await byIndex(database.system, async (sql) => {
@@ -44,14 +46,18 @@ export async function recordSent(
     if (outcome === 'accepted') {
       const failure = coveredFailure(sent.attempts ?? [])
       const accepted = { gateway, carrier, providerId, text, givesReceipt, failure }
-      await acceptNotification(sql, notification, coordinatorId, accepted)
-      // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
-      if (!givesReceipt) await clearFailures(sql, key)
+      // One round trip. Receipts lock these rows in the same order.
+      await Promise.all([
+        acceptNotification(sql, notification, coordinatorId, accepted),
+        carrier !== null && noteAcceptance(sql, carrier),
+        // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
+        !givesReceipt && clearFailures(sql, key),
+      ])
       if (failure !== null) await logFailedAttempt(tx, notification, { error: failure, moves_on: true })
       return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
     }
     const pauseMs =
-      outcome === 'unknown' || outcome === 'unavailable'
+      outcome === 'unknown' || outcome === 'unavailable' || (outcome === 'refused' && blamesAccount)
         ? retryInMs(notification, outcome === 'unknown')
         : null
     const heldMs = heldForMs(sent.retryAfterMs ?? 0)

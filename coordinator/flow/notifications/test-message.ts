@@ -14,6 +14,7 @@ import { endTest, saveTestLink, type TestRow } from '../../store/notifications/t
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import { recordFailure } from './destination-health.ts'
 import { recordAttempts } from './gateway-health.ts'
+import { gatewaysForTest } from './opt-outs.ts'
 import { makeLink, urlForPhones } from './phone-link.ts'
 
 export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
@@ -35,18 +36,19 @@ export async function sendTest(
     ...standaloneMessage(test.id, { type: 'test' }, runtime.wallMs(), customer, isOnlyCustomer),
     link: link?.link ?? null,
   }
-  const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }
+  const allowed = await gatewaysForTest(database.system, test.address, gateways, settings.gateways)
+  const outlets = { gateways: allowed, smtp: settings.smtp, voice: settings.voice, network: settings.network }
   const isCustomers = customer !== null && customer.id !== teamId
   const sent = await sendTo(destination, outgoing, { outlets, runtime, callbackUrls, isCustomers })
-  const { carrier, blamesDestination } = await recordAttempts(database.system, sent, {
-    address: test.address,
+  const { carrier, blamesDestination } = await recordAttempts(context, sent, {
+    ...test,
     is: customer === null ? 'operators_test' : 'test',
   })
   if (sent.outcome !== 'accepted') {
     logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
     // A test of one gateway says nothing about the number, and customers do not see the gateways' responses.
     const said = test.channel === 'sms' ? 'no gateway accepted the test' : sent.said
-    const failure = { outcome: sent.outcome, said, channel: test.channel, isMonthlyTest: false }
+    const failure = { ...sent, said, channel: test.channel, isMonthlyTest: false }
     if (blamesDestination && gateways.length === settings.gateways.length)
       await inTransaction(context, (tx) => recordFailure(tx, test, failure))
   } else if ((await enableDestination(database.system, test))?.was_disabled)

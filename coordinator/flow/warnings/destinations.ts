@@ -103,9 +103,9 @@ async function fallbacksOf(
   channel: ChannelKind,
   { kind }: Warning,
 ): Promise<Recipient[]> {
-  const { customer_id: owner_id, address, is_rejected } = state
+  const { customer_id: owner_id, address, cause } = state
   tx.logger.warn({ customer: owner_id, address, channel, type: kind }, 'a destination does not work')
-  const mayBeAccount = kind === 'destination_failing' && mayBeAccountProblem(channel, is_rejected)
+  const mayBeAccount = kind === 'destination_failing' && mayBeAccountProblem(channel, cause)
   const unusable = [...channelsWithoutAccount(tx.settings), ...(mayBeAccount ? [channel] : [])]
   const methods = owner_id === null ? [] : await listFallbacks(tx.sql, state)
   const others = chooseFallbacks(methods.filter((method) => !unusable.includes(method.channel)))

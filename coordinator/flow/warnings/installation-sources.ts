@@ -22,7 +22,7 @@ import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
 import type { DatabaseContext } from '../context.ts'
 import { readQuorumLosses } from '../fleet/quorum-loss.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
-import { readGateways } from '../notifications/gateway-health.ts'
+import { readAccounts, readGateways } from '../notifications/gateway-health.ts'
 import type { Sources } from '../operations/sources.ts'
 
 export type SourceContext = Pick<DatabaseContext, 'database' | 'runtime' | 'settings'> & {
@@ -65,6 +65,10 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
   sms_gateways: {
     what: 'the state of the SMS gateways',
     read: ({ sql, settings }) => readGateways(sql, settings),
+  },
+  alert_accounts: {
+    what: 'the state of the accounts for alerts',
+    read: ({ sql, settings }) => readAccounts(sql, settings),
   },
   slowing_limits: { what: 'the slowed monitors', read: ({ sql }) => listSlowingLimits(sql) },
   sms_overages: { what: 'the SMS counts', read: ({ sql }) => listSmsOverages(sql) },

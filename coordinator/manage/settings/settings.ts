@@ -19,7 +19,7 @@ import { hasOverlongSender } from '../../channels/sms/gateways/numbers.ts'
 import { isMasked } from '../../channels/stored-destination.ts'
 import type { VoiceAccount } from '../../channels/voice/account.ts'
 import type { SettingsChange, Smtp, Voice } from '../../contract/settings/settings.ts'
-import type { ChannelKind } from '../../core/notifications/channels.ts'
+import { accountKeys } from '../../core/notifications/accounts.ts'
 import { readPhone } from '../../core/notifications/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
@@ -36,6 +36,7 @@ import {
 } from '../../settings/stored.ts'
 import { announce } from '../../store/db/announce.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
+import { forgetAccount } from '../../store/notifications/gateway-states.ts'
 import { noteNamedDomains } from '../../store/settings/late-return-domains.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/settings/settings.ts'
 import { closeWarningsOf } from '../../store/warnings/warnings.ts'
@@ -127,8 +128,10 @@ async function afterAccountChanges({ sql, secretKeys }: Tx, before: StoredSettin
   for (const name of accountNames)
     if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
       await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))
-  const forgetFailures = async (channel: ChannelKind) =>
+  const forgetFailures = async (channel: 'sms' | 'email' | 'voice') => {
+    if (channel !== 'sms') await forgetAccount(sql, accountKeys[channel])
     await closeWarningsOf(sql, 'destination', await clearFailures(sql, channel), 'destination_changed')
+  }
   if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await forgetFailures('email')
   if (!isDeepStrictEqual(before.sms_gateways, after.sms_gateways)) await forgetFailures('sms')
   if (!isDeepStrictEqual(before.voice, after.voice)) await forgetFailures('voice')

@@ -55,7 +55,7 @@ export async function stepsOfPolicies(
       coalesce(array_agg(distinct kind) filter (where kind <> 'sms'), '{}') as channels
     from contact_methods m
     where ${owned} and contact_id = any(${[...named]}::uuid[])
-      and (kind = 'sms' or ${disabledReason(sql, 'm')} is null)
+      and ${disabledReason(sql, 'm')} is null
     group by contact_id`
   const reachability = new Map<string, Reachability>()
   for (const { id, phones, channels } of contacts)

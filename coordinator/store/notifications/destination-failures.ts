@@ -1,24 +1,30 @@
 /** The attempts that have failed since a destination's last success. */
+import type { Cause } from '../../core/notifications/blame.ts'
 import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { FailingDestination } from '../../core/operations/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { type DestinationKey, isState, withoutFailures } from './destinations.ts'
 
-export type FailedAttempt = { channel: ChannelKind; isRejected: boolean; isUndelivered: boolean }
+export type FailedAttempt = {
+  channel: ChannelKind
+  isRejected: boolean
+  isUndelivered: boolean
+  cause: Cause | null
+}
 
 /** Returns how many attempts have failed. */
 export async function countFailure(sql: Sql, key: DestinationKey, attempt: FailedAttempt): Promise<number> {
-  const { channel, isRejected, isUndelivered } = attempt
+  const { channel, isRejected, isUndelivered, cause } = attempt
   const { failures } = only(
     await sql<{ failures: number }[]>`
       insert into destination_states as d (customer_id, address, channel, failures, failing_since, failed_at,
-        is_rejected, is_undelivered)
+        is_rejected, is_undelivered, cause)
       values (${key.customer_id}, ${key.address}, ${channel}, 1, now(), now(),
-        ${isRejected}, ${isUndelivered})
+        ${isRejected}, ${isUndelivered}, ${cause})
       on conflict (address, customer_id) do update set channel = excluded.channel, failures = d.failures + 1,
         failing_since = coalesce(d.failing_since, now()), failed_at = now(),
-        is_rejected = excluded.is_rejected, is_undelivered = excluded.is_undelivered
+        is_rejected = excluded.is_rejected, is_undelivered = excluded.is_undelivered, cause = excluded.cause
       returning failures`,
   )
   return failures
@@ -45,11 +51,14 @@ export async function clearFailures(
   return cleared.flatMap(({ id, disabled_reason }) => (disabled_reason === null ? id : []))
 }
 
+/** Also the numbers that have opted out. */
 export const listFailingMethods = (sql: Sql): Promise<FailingDestination[]> =>
   sql<FailingDestination[]>`
-    select c.id, c.name, m.kind as channel, d.failing_reason as reason
+    select c.id, c.name, m.kind as channel, coalesce(d.disabled_reason, d.failing_reason) as reason,
+      d.disabled_reason is not null as has_opted_out
     from destination_states d
     join contact_methods m using (customer_id, address)
     join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
     where d.failing_reason is not null and d.disabled_reason is null
+      or d.disabled_reason is not null and m.kind = 'sms'
     order by d.failing_since desc, m.id`

@@ -1,65 +1,106 @@
-/** What is known of each SMS gateway, by the fingerprint of its settings. */
-import type { Blame } from '../../core/notifications/sms/blame.ts'
-import {
-  type GatewayEvidence,
-  type GatewayFailures,
-  type GatewayName,
-  rejectedNumbersMin,
+/** What is known of each SMS gateway, by the fingerprint of its settings, and of the other accounts. */
+import { accountKeys } from '../../core/notifications/accounts.ts'
+import { causes, type Suspect, whoseFailure } from '../../core/notifications/blame.ts'
+import type {
+  Block,
+  GatewayEvidence,
+  GatewayFailures,
+  GatewayName,
 } from '../../core/notifications/sms/delivery.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import type { DestinationKey } from './destinations.ts'
 
 export type KnownGateway = GatewayName & { fingerprint: string }
 
-/** Every SMS comes here, so it neither writes nor locks while the gateway works. */
+const noFailures = (sql: Sql) => sql`
+  failed_at = null, said = null, cause = null, is_certain = false, unavailable_since = null, rejected = '[]',
+  affects_alerts = false`
+
+/** Every accepted message comes here, so it neither writes nor locks while the account works. */
 export async function noteAcceptance(sql: Sql, fingerprint: string): Promise<void> {
   await sql`
     insert into gateway_states (fingerprint, accepted_at)
     select ${fingerprint}, now()
-    where not exists (select from gateway_states where fingerprint = ${fingerprint} and failed_at is null)
-    on conflict (fingerprint) do update set accepted_at = now(), failed_at = null, said = null,
-      is_certain = false, unavailable_since = null, rejected_numbers = '{}', affects_alerts = false`
+    where not exists (
+      select from gateway_states
+      where fingerprint = ${fingerprint} and failed_at is null and accepted_at is not null)
+    on conflict (fingerprint) do update set accepted_at = now(), ${noFailures(sql)}`
 }
 
-/** The response outlasts its message and goes into faults, where nothing says whose number it has. */
-const withoutNumber = (sql: Sql, said: string, number: Part): Part =>
-  sql`coalesce(regexp_replace(${said}::text, '[+]?[0-9]*' || substring(${number} from '[0-9]{7}$'),
-    '[number]', 'g'), ${said})`
-
-type Failure = { blame: Exclude<Blame, 'number'>; said: string; address: string; isTest: boolean }
-
-export async function noteFailure(sql: Sql, fingerprint: string, failure: Failure): Promise<void> {
-  const { blame, said, address, isTest } = failure
+/** After a change of settings that its key does not show, nothing is known of the account. */
+export async function forgetAccount(sql: Sql, key: string): Promise<void> {
   await sql`
-    insert into gateway_states as g (fingerprint, failed_at, said, is_certain, affects_alerts,
-      unavailable_since, rejected_numbers)
-    values (${fingerprint}, now(), ${withoutNumber(sql, said, sql`${address}::text`)}, ${blame === 'gateway'},
-      ${!isTest},
-      case when ${blame === 'unavailable'}::boolean then now() end,
-      case when ${blame === 'unclear'}::boolean then array[hashtext(${address}) & 65535] else '{}' end)
-    on conflict (fingerprint) do update set failed_at = now(), said = excluded.said,
-      is_certain = g.is_certain or excluded.is_certain,
-      affects_alerts = g.affects_alerts or excluded.affects_alerts,
-      unavailable_since = least(g.unavailable_since, excluded.unavailable_since),
-      rejected_numbers = array(
-        select distinct unnest(g.rejected_numbers || excluded.rejected_numbers) limit ${rejectedNumbersMin})`
+    update gateway_states set ${noFailures(sql)}, accepted_at = null, delivered_at = null, blocked_at = null,
+      undelivered = '[]'
+    where fingerprint = ${key}`
 }
 
-const isCarrierOf = (sql: Sql, pageId: string) =>
-  sql`p.id = ${pageId} and g.fingerprint = p.gateway_fingerprint`
-
-/** Writes at most once a minute while nothing is blocked. */
-export async function noteDelivery(sql: Sql, pageId: string): Promise<void> {
-  await sql`
-    update gateway_states g set delivered_at = greatest(g.delivered_at, p.accepted_at) from pages p
-    where ${isCarrierOf(sql, pageId)} and (g.delivered_at is null or g.delivered_at < g.blocked_at
-      or g.delivered_at < p.accepted_at - interval '1 minute')`
+type LockedState = Record<'rejected' | 'undelivered', Suspect[]> & {
+  failures: GatewayFailures | null
+  now_ms: number
+  /** Of the destination. They are short, so that they do not reveal it. */
+  hashes: Pick<Suspect, 'to' | 'owner'>
+  /** No other customer has a destination on this channel. */
+  is_only_owner: boolean
 }
 
-export async function noteBlock(sql: Sql, pageId: string, said: string): Promise<void> {
+/** Locks the account's state, for a failure at this destination. */
+export const lockState = async (
+  sql: Sql,
+  fingerprint: string,
+  { customer_id, address, channel }: DestinationKey & { channel: string },
+): Promise<LockedState> =>
+  only(
+    await sql<LockedState[]>`
+      insert into gateway_states as g (fingerprint) values (${fingerprint})
+      on conflict (fingerprint) do update set fingerprint = g.fingerprint
+      returning ${failuresOf(sql)} as failures, rejected, undelivered, clock_timestamp() as now_ms,
+        jsonb_build_object('to', hashtext(${address}) & 65535,
+          'owner', hashtext(${customer_id ?? ''}) & 65535) as hashes,
+        not exists (
+          select from contact_methods
+          where kind = ${channel} and customer_id is distinct from ${customer_id}::uuid) as is_only_owner`,
+  )
+
+export async function saveFailures(
+  sql: Sql,
+  fingerprint: string,
+  { at_ms, said, cause, is_certain, unavailable_since_ms, affects_alerts }: GatewayFailures,
+  rejected: Suspect[],
+): Promise<void> {
   await sql`
-    update gateway_states g set blocked_at = greatest(g.blocked_at, p.accepted_at),
-      blocked_said = ${withoutNumber(sql, said, sql`p.address`)}
-    from pages p where ${isCarrierOf(sql, pageId)}`
+    update gateway_states set failed_at = ${at_ms}, said = ${said}, cause = ${cause},
+      is_certain = ${is_certain}, unavailable_since = ${unavailable_since_ms},
+      affects_alerts = ${affects_alerts}, rejected = ${sql.json(rejected)}
+    where fingerprint = ${fingerprint}`
+}
+
+export async function saveUndelivered(sql: Sql, fingerprint: string, suspects: Suspect[]): Promise<void> {
+  await sql`update gateway_states set undelivered = ${sql.json(suspects)} where fingerprint = ${fingerprint}`
+}
+
+/** `sentMs` is by default now. */
+export async function noteDelivery(sql: Sql, fingerprint: string, sentMs?: number): Promise<void> {
+  const sent = sql`coalesce(${sentMs ?? null}::timestamptz, now())`
+  await sql`
+    update gateway_states set delivered_at = ${sent}
+    where fingerprint = ${fingerprint} and (delivered_at is null or delivered_at < ${sent})`
+}
+
+export async function noteBlock(sql: Sql, fingerprint: string, { at_ms, said, cause }: Block): Promise<void> {
+  await sql`
+    update gateway_states set blocked_at = ${at_ms}, blocked_said = ${said}, blocked_cause = ${cause}
+    where fingerprint = ${fingerprint} and (blocked_at is null or blocked_at <= ${at_ms})`
+}
+
+/** A server may never be used again, and its limits are daily ones, so older failures are left out. */
+export async function listFailingNtfyKeys(sql: Sql): Promise<string[]> {
+  const rows = await sql<{ fingerprint: string }[]>`
+    select fingerprint from gateway_states
+    where starts_with(fingerprint, ${accountKeys.ntfy}) and failed_at > now() - interval '24 hours'
+    order by fingerprint`
+  return rows.map(({ fingerprint }) => fingerprint)
 }
 
 const ms = (sql: Sql, time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
@@ -68,13 +109,9 @@ const failuresOf = (sql: Sql) => sql`
   case when g.failed_at is not null then jsonb_build_object(
     'at_ms', ${ms(sql, sql`g.failed_at`)}, 'said', g.said, 'is_certain', g.is_certain,
     'unavailable_since_ms', ${ms(sql, sql`g.unavailable_since`)},
-    'rejected_numbers', cardinality(g.rejected_numbers), 'affects_alerts', g.affects_alerts) end`
+    'cause', g.cause, 'affects_alerts', g.affects_alerts) end`
 
-export async function readFailures(sql: Sql, fingerprint: string): Promise<GatewayFailures | null> {
-  const [row] = await sql<{ failures: GatewayFailures | null }[]>`
-    select ${failuresOf(sql)} as failures from gateway_states g where fingerprint = ${fingerprint}`
-  return row?.failures ?? null
-}
+const causesOf = (whose: string): string[] => causes.filter((cause) => whoseFailure(cause) === whose)
 
 /** In the given order. It needs a connection that sees all customers. */
 export async function readGatewayEvidence(
@@ -88,10 +125,13 @@ export async function readGatewayEvidence(
           'is_accepted', state = 'accepted',
           'said', case when receipt->>'delivery' = 'failed' then receipt->>'said' end)
         from sms_tests
-        where gateway_fingerprint = w.fingerprint and (customer_id is null or receipt->>'cause' = 'sender')
+        where gateway_fingerprint = w.fingerprint and (customer_id is null or receipt ? 'cause')
+          and (customer_id is null or receipt->>'cause' = any(${causesOf('account')}::text[]))
+          and coalesce(receipt->>'cause', '') <> all(${causesOf('destination')}::text[])
         order by id desc limit 1) as test,
       case when g.blocked_at is not null
-        then jsonb_build_object('at_ms', ${ms(sql, sql`g.blocked_at`)}, 'said', g.blocked_said)
+        then jsonb_build_object('at_ms', ${ms(sql, sql`g.blocked_at`)}, 'said', g.blocked_said,
+          'cause', g.blocked_cause)
       end as blocked,
       jsonb_build_object(
         'receipt', ${ms(sql, sql`g.delivered_at`)},

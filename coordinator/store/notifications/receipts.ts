@@ -23,9 +23,20 @@ export async function addReceipt(sql: Sql, id: string, gateway: string, receipt:
   return count > 0
 }
 
+/** Where a notification or a test went. */
+export async function findAddress(sql: Sql, id: string): Promise<string | undefined> {
+  const [row] = await sql<{ address: string }[]>`
+    select address from pages where id = ${id} union all select address from sms_tests where id = ${id}`
+  return row?.address
+}
+
 export type DueNotification = AcceptedNotification &
   Pick<Tables['pages'], 'id' | 'customer_id' | 'incident_id' | 'address' | 'recipient'> &
-  Narrowed<Tables['pages'], { kind: NotificationKind }>
+  Narrowed<Tables['pages'], { kind: NotificationKind }> & {
+    /** The account that has accepted it. */
+    carrier: Tables['pages']['gateway_fingerprint']
+    accepted_ms: number
+  }
 
 export const receiptsToEvaluate: DueRows = {
   queue: 'receipts',
@@ -45,6 +56,7 @@ export const lockReceiptsOf = (sql: Sql, id: string) =>
 
 const lockReceipts = (sql: Sql, where: Part): Promise<DueNotification[]> => sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
+      gateway_fingerprint as carrier, accepted_at as accepted_ms,
       recipient, delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
       p.kind in ('down', 'unconfirmed') and not exists (
         select from pages line

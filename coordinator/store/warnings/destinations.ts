@@ -1,4 +1,5 @@
 /** The queue of destinations whose warnings must be reviewed. The lock on a state's row guards them. */
+import type { Cause } from '../../core/notifications/blame.ts'
 import type { DestinationEvidence, NamedDestination } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DestinationKey } from '../notifications/destinations.ts'
@@ -8,6 +9,8 @@ import { addressIn } from '../queues/names.ts'
 export type ReviewedDestination = DestinationKey &
   Omit<DestinationEvidence, 'destination'> & {
     id: string
+    /** Of its latest failure. */
+    cause: Cause | null
     /** The first contact that has it. Null for the operator's, and if it has been removed. */
     method: Omit<NamedDestination, 'address'> | null
   }
@@ -24,7 +27,7 @@ export const destinationsToReview: DueRows = {
 export const claimDueDestinations = (sql: Sql, { isDue }: Selection, limit: number) =>
   sql<ReviewedDestination[]>`
     select id, customer_id, address, disabled_reason, failing_reason, failing_since as failing_since_ms,
-      failed_at as failed_ms, is_rejected, clock_timestamp() as now_ms, (
+      failed_at as failed_ms, is_rejected, cause, clock_timestamp() as now_ms, (
         select jsonb_build_object('owner', c.name, 'contact_id', c.id, 'channel', m.kind)
         from contact_methods m
         join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id

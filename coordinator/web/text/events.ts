@@ -130,7 +130,8 @@ const replyOutcomes: Record<ReplyOutcome, string> = {
   not_understood: 'It was not understood, and acknowledged nothing.',
   unknown_code: 'It acknowledged nothing, because its code was in no alert to that number.',
   which_alert: 'It acknowledged nothing, because it had no code and could have meant another message.',
-  opt_out: 'It asked the SMS provider to stop all messages, so further alerts may not reach that number.',
+  opt_out: 'It opted out, so that number gets no SMS until it replies START.',
+  opt_in: 'It opted in again, so that number gets SMS again.',
   not_alerted: 'It had this incident’s code, but came from a number that was not alerted.',
 }
 

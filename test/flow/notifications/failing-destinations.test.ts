@@ -11,6 +11,7 @@ import { type Json, startTestApi } from '../../support/coordinator/api.ts'
 import { evaluateNextReceipt } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { loopbackAllowed, startChatProviders } from '../../support/notifications/chat-providers.ts'
+import { startMailAccount } from '../../support/notifications/operator-accounts.ts'
 import { type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -21,10 +22,15 @@ async function send({ to }: { to: string }) {
   return { givesReceipt: true } as const
 }
 const settings = testSettings({ network: loopbackAllowed, gateways: [{ name: 'sms', kind: 'http', send }] })
-const [api, providers] = await Promise.all([startTestApi({ settings }), startChatProviders()])
-afterAll(() => Promise.all([api.stop(), providers.close()]))
+const [api, providers, mail] = await Promise.all([
+  startTestApi({ settings }),
+  startChatProviders(),
+  startMailAccount(),
+])
+afterAll(() => Promise.all([api.stop(), providers.close(), mail.close()]))
 const { ntfy, teams, webhook, discord } = providers.methods
-const smtp = { host: '127.0.0.1', port: 1, from: 'alerts@scout.example' }
+const { smtp } = mail
+mail.rejection = { stage: 'rcpt', response: '550 No' }
 const wednesdayNoon = Date.UTC(2031, 0, 8, 12)
 
 const configure = (change: object) => api.operator('PATCH', '/v1/settings', change)

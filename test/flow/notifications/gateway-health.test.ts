@@ -156,7 +156,8 @@ test.each([
 
 test('rejections without a known reason count against the gateway from the third number', async () => {
   rejectWith(400, 'No')
-  const { attempts, method } = await outage([newPhone(), newPhone(), newPhone()])
+  await (await outage([newPhone(), newPhone()])).sendAll()
+  const { attempts, method } = await outage()
   await attempts(4)
   expect([await statuses(), (await method()).notice]).toEqual([['refusing'], null])
 })

@@ -90,8 +90,9 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
       })
       // A message that may already have gone out is sent again as a repeat, which the caller must mark.
       const goesOn = outcome === 'refused' || outcome === 'unavailable'
-      expect(delivery.outcome).toBe(goesOn ? 'accepted' : outcome)
-      expect(next.rings).toHaveLength(goesOn ? 1 : 0)
+      const hasOptedOut = text === '21610'
+      expect(delivery.outcome).toBe(hasOptedOut ? 'failed' : goesOn ? 'accepted' : outcome)
+      expect(next.rings).toHaveLength(goesOn && !hasOptedOut ? 1 : 0)
     },
   )
 })

@@ -14,6 +14,7 @@ import { callBack, callbackUrls, openIncident } from '../../support/notification
 import {
   callingProviders,
   fromTwilio,
+  fromVonageMessages,
   vonageSignatureSecret,
 } from '../../support/notifications/provider-callbacks.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
@@ -120,6 +121,32 @@ test('a reaction that Kannel passes on as UCS-2 is read, and answered through th
   expect([await react('👎'), await react('👍')]).toEqual([null, 'Alice'])
   await send()
   expect(asked.map(({ kind }) => kind)).toEqual(['twilio', 'kannel', 'kannel'])
+})
+
+test('Twilio is asked to repeat a receipt or reply that got an error', async () => {
+  use('twilio')
+  await (await outage()).send()
+  const [{ reply_url }] = (await api.operator('GET', '/v1/sms-gateways')).body.data
+  expect([asked[0]?.receiptUrl, reply_url].map((url) => new URL(url).hash)).toEqual(
+    Array(2).fill('#rp=all&rc=3'),
+  )
+})
+
+test('a gateway says that nobody can reply to its sender name', async () => {
+  use({ kind: 'twilio', sender: undefined }, { kind: 'vonage', sender: '+61290000000' })
+  const { data } = (await api.operator('GET', '/v1/sms-gateways')).body
+  expect(data).toMatchObject([{ sender_is_name: true }, { sender_is_name: false }])
+})
+
+test("a reply in the format of Vonage's Messages API acknowledges, if its token is signed", async () => {
+  use('vonage')
+  const { send, incident } = await outage()
+  await send()
+  const sms = { id: 'uuid-1', from: alicesPhone, text: `ACK ${(await incident()).code}` }
+  const url = callbackUrls.reply('vonage')
+  expect((await callBack(api, fromVonageMessages(url, sms, 'wrong'))).statusCode).toBe(403)
+  await callBack(api, fromVonageMessages(url, sms))
+  expect((await incident()).acknowledged_by).toBe('Alice')
 })
 
 describe('a failed receipt', () => {
@@ -271,7 +298,7 @@ test('a wrong token or signature changes nothing, and no token is logged', async
   use('twilio', 'vonage')
   const { send, page } = await outage()
   await send()
-  const url = asked[0]?.receiptUrl ?? ''
+  const url = asked[0]?.receiptUrl?.replace(/#.*/, '') ?? ''
   const failed = { MessageStatus: 'failed' }
   const otherPage = url.replace(/\/r\/./, '/r/f')
   const unsigned = { method: 'GET', url: `${callbackUrls.reply('vonage')}?text=a`, headers: {} } as const

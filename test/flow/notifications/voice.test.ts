@@ -132,7 +132,7 @@ test('a rejection is final, and its text contains no token', async () => {
     refusal(400, 21215, `Account not authorized to call (${fields.StatusCallback})`)
   expect(await send()).toMatchObject({
     state: 'failed',
-    last_error: expect.stringMatching(/^400 21215 .*\/…\)$/),
+    last_error: expect.stringMatching(/^400 21215 .*\/…#[^/]*$/),
   })
 })
 

@@ -1,5 +1,5 @@
 /** The requests by which SMS providers report back, built as their documentation says. */
-import { createHmac } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
 
 type Fields = Record<string, string>
 export type CallbackRequest = { method: 'GET' | 'POST'; url: string; headers: Fields; payload?: string }
@@ -21,7 +21,9 @@ const form = (url: string, fields: Fields, headers: Fields = {}): CallbackReques
 const get = (url: string): CallbackRequest => ({ method: 'GET', url, headers: {} })
 const sorted = (fields: Fields) => Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1))
 
-export function fromTwilio(url: string, fields: Fields, authToken = 's3cret'): CallbackRequest {
+export function fromTwilio(entered: string, fields: Fields, authToken = 's3cret'): CallbackRequest {
+  // The fragment has options for Twilio itself, and is neither sent nor signed.
+  const url = entered.replace(/#.*/, '')
   const all = { ...fields, AccountSid: 'AC1' }
   const signature = createHmac('sha1', authToken).update(url + sorted(all).flat().join(''))
   return form(url, all, { 'x-twilio-signature': signature.digest('base64') })
@@ -34,6 +36,21 @@ function signedByVonage(fields: Fields): Fields {
   const text = sorted(all).map(([name, value]) => `&${name}=${value.replace(/[&=]/g, '_')}`)
   const sig = createHmac('sha256', vonageSignatureSecret).update(text.join('')).digest('hex')
   return { ...all, sig: sig.toUpperCase() }
+}
+
+/** An account that is set to the Messages API posts JSON, and signs a bearer token instead of the fields. */
+export function fromVonageMessages(
+  url: string,
+  { id, from, text }: { id: string; from: string; text: string },
+  key = vonageSignatureSecret,
+): CallbackRequest {
+  const payload = JSON.stringify({ channel: 'sms', message_uuid: id, from: from.slice(1), text })
+  const claims = { iss: 'Vonage', payload_hash: createHash('sha256').update(payload).digest('hex') }
+  const signed = [{ alg: 'HS256', typ: 'JWT' }, claims]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.')
+  const authorization = `Bearer ${signed}.${createHmac('sha256', key).update(signed).digest('base64url')}`
+  return { method: 'POST', url, headers: { 'content-type': 'application/json', authorization }, payload }
 }
 
 export const callingProviders = {

@@ -133,7 +133,7 @@ export const gatewayFailures = (changes: Partial<GatewayFailures> = {}): Gateway
   said: 'kannel answered 403: no credit',
   is_certain: true,
   unavailable_since_ms: null,
-  rejected_numbers: 0,
+  cause: null,
   affects_alerts: false,
   ...changes,
 })

@@ -226,10 +226,26 @@ const samples: Record<WarningKind, object[]> = {
     { sms_gateways: [gatewayEvidence({ failures: gatewayFailures({ affects_alerts: true }) })] },
     {
       sms_gateways: [
-        gatewayEvidence({ name: 'twilio', blocked: { at_ms: now_ms, said: 'undelivered, error 30034' } }),
+        gatewayEvidence({
+          name: 'twilio',
+          blocked: { at_ms: now_ms, said: 'undelivered, error 30034', cause: 'sender' },
+        }),
       ],
     },
   ),
+  alert_account: found('alert_account', {
+    alert_accounts: [
+      gatewayEvidence({
+        name: 'Account for alert e-mails',
+        kind: 'email',
+        failures: gatewayFailures({
+          said: '550 5.4.5 Daily user sending limit exceeded',
+          cause: 'limit',
+          affects_alerts: true,
+        }),
+      }),
+    ],
+  }),
   background_work: found('background_work', {
     failing_work: [
       {

@@ -99,8 +99,8 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'refused-page-given-up',
     file: 'coordinator/channels/sms/channel.ts',
-    find: "isUnknown ? 'unknown' : 'unavailable'",
-    replace: "isUnknown ? 'unknown' : 'refused'",
+    find: "'gone' : 'unavailable'",
+    replace: "'gone' : 'refused'",
     why: 'An account without credit is topped up within the outage.',
     caughtBy: {
       file: 'test/flow/alerting/transcripts.slow.test.ts',

@@ -60,7 +60,9 @@ describe('sending through several gateways', () => {
       },
     }
     const { attempts } = await sendThrough([slow], sms, { runtime })
-    expect(attempts).toEqual([{ gateway: 'slow', outcome: 'unavailable', durationMs: 1500, error: 'later' }])
+    expect(attempts).toEqual([
+      { gateway: 'slow', outcome: 'unavailable', durationMs: 1500, error: 'later', cause: 'outage' },
+    ])
   })
 
   test('a repeat tries the gateway with the uncertain outcome last', () => {
@@ -73,7 +75,11 @@ describe('the console gateway', () => {
   /** The console gateways of this list, and what they print. */
   const consolesIn = (settings: object[]) => {
     const printed: string[] = []
-    const surroundings = { runtime: new FakeRuntime(), write: (text: string) => void printed.push(text) }
+    const surroundings = {
+      runtime: new FakeRuntime(),
+      write: (text: string) => void printed.push(text),
+      isDemo: true,
+    }
     const gateways = createGateways(parseGateways(JSON.stringify(settings)), surroundings)
     return { printed, consoles: gateways.filter(({ kind }) => kind === 'console') }
   }

@@ -6,7 +6,7 @@ import { basicLogin, formRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
-import { plusNumber } from './numbers.ts'
+import { isName, plusNumber } from './numbers.ts'
 
 const Message = Type.Object({ id: Type.String({ minLength: 1 }), status: Type.Optional(Type.String()) })
 
@@ -27,7 +27,8 @@ export const elks46 = httpKind({
     const { id: providerId, status = 'created' } = message
     return { outcome: status === 'failed' ? 'refused' : outcome, providerId, response: status }
   },
-  callbacks: ({ url = urlDefault, receipts }) => ({
+  callbacks: ({ url = urlDefault, sender = senderDefault, receipts }) => ({
+    senderIsName: isName(sender),
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),
     isAuthentic: () => true,
     readReceipt(callback) {

@@ -21,7 +21,6 @@ export const bulksms = httpKind({
     const message = { to, ...from, body: text, encoding: needsUnicode(text) ? 'UNICODE' : 'TEXT' }
     return jsonRequest(`${url}/v1/messages`, message, basicLogin(account, secret))
   },
-  causes: [[/^FAILED BLOCKED/, 'number']],
   read(answer) {
     const outcome = outcomeOf(answer.status)
     if (outcome !== 'accepted') {
@@ -31,7 +30,8 @@ export const bulksms = httpKind({
     const [message] = parsed(Messages, answer) ?? []
     if (message === undefined || message.status.type === 'UNKNOWN') return unreadable
     const { type, subtype } = message.status
-    if (type === 'FAILED') return { outcome: 'refused', response: `${type} ${subtype ?? ''}` }
+    const cause = subtype === 'BLOCKED' ? 'address' : undefined
+    if (type === 'FAILED') return { outcome: 'refused', cause, response: `${type} ${subtype ?? ''}` }
     return { outcome, providerId: message.id, response: type }
   },
 })

@@ -3,7 +3,7 @@
 import { errorMessage, isMailscoutError } from '../../../../common/errors.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
 import { storable, storableText } from '../../../../common/storable.ts'
-import type { AttemptOutcome, RejectionCause } from '../../../core/notifications/sms/blame.ts'
+import type { AttemptOutcome, Cause } from '../../../core/notifications/blame.ts'
 import type { Acceptance } from '../../http/verdict.ts'
 import type { Gateway, Sms } from './gateway.ts'
 import { Rejection } from './rejection.ts'
@@ -13,7 +13,7 @@ export type Attempt = {
   readonly outcome: AttemptOutcome
   readonly durationMs: number
   readonly error?: string
-  readonly cause?: RejectionCause
+  readonly cause?: Cause
 }
 
 export type Delivery =
@@ -40,7 +40,7 @@ export async function sendThrough(
   const attempts: Attempt[] = []
   for (const gateway of gateways) {
     const startedMs = runtime.monotonicMs()
-    const note = (outcome: Attempt['outcome'], error?: string, cause?: RejectionCause) => {
+    const note = (outcome: Attempt['outcome'], error?: string, cause?: Cause) => {
       const durationMs = runtime.monotonicMs() - startedMs
       const why = error === undefined ? {} : { error: storableText(error) }
       attempts.push({ gateway: gateway.name, outcome, durationMs, ...why, ...(cause && { cause }) })
@@ -52,7 +52,10 @@ export async function sendThrough(
       return { outcome: 'accepted', gateway: gateway.name, ...storable(acceptance), attempts }
     } catch (error) {
       const outcome = outcomeOf(error)
-      note(outcome, errorMessage(error), error instanceof Rejection ? error.about : undefined)
+      const cause = error instanceof Rejection ? error.about : outcome === 'refused' ? undefined : 'outage'
+      note(outcome, errorMessage(error), cause)
+      // The person's wish holds for every gateway.
+      if (cause === 'opt_out') break
       if (outcome === 'unknown' || outcome === 'queued') return { outcome, gateway: gateway.name, attempts }
     }
   }

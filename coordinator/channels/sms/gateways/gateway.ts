@@ -23,7 +23,9 @@ export type Callbacks = {
   /** Null: the status is not final. */
   readReceipt(callback: Callback): Receipt | null
   readReply(callback: Callback): Reply | null
-  /** Appended to the reply URL if the provider defines no fields of its own. */
+  /** Nobody can reply to its messages. */
+  senderIsName: boolean
+  /** Appended to the reply URL: fields that the provider does not define itself, or options. */
   replyQuery?: string
   /** An HTTP response that the provider accepts and does not send on as an SMS. */
   answer: CallbackAnswer

@@ -10,13 +10,11 @@ import { withoutSecrets } from '../../http/secrets.ts'
 import { conclude, type Verdict } from '../../http/verdict.ts'
 import type { Callbacks, Gateway, Sms } from './gateway.ts'
 import type { KindOf, SettingError, SettingsOf } from './kind.ts'
-import { type Causes, causeOf, Rejection } from './rejection.ts'
+import { causeOf, Rejection } from './rejection.ts'
 
 type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'errorsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest
   read: (answer: Answer, settings: SettingsOf<P>) => Verdict
-  /** The provider's codes for rejections, matched against the `response` of `read`. */
-  causes?: Causes
   callbacks?: (settings: SettingsOf<P>) => Callbacks
 }
 
@@ -26,7 +24,6 @@ const aboutReceiptUrl = /\b21609\b|callback|whendelivered|\bdlr/i
 export const httpKind = <P extends TProperties>({
   request,
   read,
-  causes,
   callbacks,
   ...parts
 }: Parts<P>): KindOf<P> => ({
@@ -43,9 +40,8 @@ export const httpKind = <P extends TProperties>({
       try {
         return conclude(name, answer, verdict, hideAll)
       } catch (error) {
-        const { outcome, response = answer.body } = verdict
-        const cause = outcome === 'refused' ? causeOf(answer.status, response, causes) : undefined
-        throw cause === undefined ? error : new Rejection(cause, errorMessage(error))
+        const { outcome, response = answer.body, cause = causeOf(answer.status, response) } = verdict
+        throw outcome === 'refused' && cause ? new Rejection(cause, errorMessage(error)) : error
       }
     }
     return {

@@ -2,7 +2,7 @@
 
 import { Type } from 'typebox'
 import { brokenLoginError, hasBrokenLogin } from '../../../../common/url-login.ts'
-import { hasErrorInBody } from '../../http/error-in-body.ts'
+import { isWebPage } from '../../http/error-in-body.ts'
 import type { Answer } from '../../http/exchange.ts'
 import type { HttpRequest } from '../../http/request.ts'
 import { outcomeOf, type Verdict } from '../../http/verdict.ts'
@@ -10,6 +10,7 @@ import type { Sms } from './gateway.ts'
 import { httpKind } from './http-kind.ts'
 import { queuedByKannel } from './kannel.ts'
 import type { SettingError, SettingsOf } from './kind.ts'
+import { reportsFailure } from './reported-failure.ts'
 import {
   escapeForContentType,
   escapeForHeader,
@@ -83,8 +84,17 @@ function read(answer: Answer, { success, provider_id }: Settings): Verdict {
     if (!complete) return { outcome: 'unknown', note: 'the response was truncated' }
     return { outcome: 'refused', note: 'the response does not match success.body' }
   }
-  if (success?.body === undefined && hasErrorInBody(answer))
-    return { outcome: 'refused', note: 'if this response means success, set success.body' }
+  if (success?.body === undefined) {
+    const note = 'if this response means success, set success.body'
+    if (isWebPage(answer))
+      return {
+        outcome: 'refused',
+        cause: 'account',
+        response: 'a web page',
+        note: `check the URL, or ${note}`,
+      }
+    if (reportsFailure(answer)) return { outcome: 'refused', note }
+  }
   const match = provider_id === undefined ? null : new RegExp(provider_id).exec(body)
   return { outcome: 'accepted', providerId: match?.[1] ?? match?.[0] }
 }

@@ -10,7 +10,7 @@ import { canCallBack } from '../../http/reach.ts'
 import { outcomeOf, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender } from './kind.ts'
-import { needsUnicode, plusNumber } from './numbers.ts'
+import { isName, needsUnicode, plusNumber } from './numbers.ts'
 
 const path = '/cgi-bin/sendsms'
 
@@ -44,18 +44,17 @@ export const kannel = httpKind({
   read({ status, body }) {
     if (status === 503) return { outcome: 'unavailable' }
     const outcome = outcomeOf(status)
-    if (outcome !== 'accepted') return { outcome }
+    // No SMSC takes this prefix, or none is connected.
+    if (body.startsWith('Not routable')) return { outcome: 'refused', cause: null }
+    if (outcome !== 'accepted')
+      return { outcome, cause: /denied by white/i.test(body) ? 'address' : undefined }
     if (body.startsWith('3:')) return queuedByKannel
     if (body.startsWith('0:')) return { outcome }
     if (!body.startsWith('Sent.')) return unreadable
     return { outcome: 'queued', note: 'this does not confirm sending: set immediate-sendsms-reply = false' }
   },
-  causes: [
-    [/denied by white/i, 'number'],
-    // No SMSC takes this prefix, or none is connected.
-    [/^Not routable/, null],
-  ],
-  callbacks: ({ url = urlDefault, receipts }) => ({
+  callbacks: ({ url = urlDefault, sender = '', receipts }) => ({
+    senderIsName: isName(sender),
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl, true),
     isAuthentic: () => true,
     readReceipt: (callback) => reports.get(fieldsOf(callback).status) ?? null,

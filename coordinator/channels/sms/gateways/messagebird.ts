@@ -21,14 +21,14 @@ export const messagebird = httpKind({
     const message = { ...ends, body: text, datacoding: needsUnicode(text) ? 'unicode' : 'plain', reference }
     return jsonRequest(`${url}/messages`, message, { authorization: `AccessKey ${secret}` })
   },
-  causes: [[/recipients found/, 'number']],
   read(answer) {
     const outcome = outcomeOf(answer.status)
     const [error] = parsed(Errors, answer)?.errors ?? []
     const response = error && `${error.code} ${error.description}`
     if (answer.status === 401) return { outcome, response, note: newerKeys }
-    if (outcome !== 'accepted') return { outcome, response }
-    if (error) return { outcome: 'refused', response }
+    const cause = error?.description.includes('recipients found') ? 'address' : undefined
+    if (outcome !== 'accepted') return { outcome, cause, response }
+    if (error) return { outcome: 'refused', cause, response }
     const message = parsed(Message, answer)
     if (message === undefined) return unreadable
     const status = message.recipients?.items[0]?.status

@@ -22,3 +22,6 @@ export function hasOverlongSender(gateway: object): boolean {
 }
 
 export const isMessagingService = (sender: string): boolean => /^MG[0-9a-f]{32}$/i.test(sender)
+
+/** Nobody can reply to a name. */
+export const isName = (sender: string): boolean => /\p{L}/u.test(sender) && !isMessagingService(sender)

@@ -2,21 +2,17 @@
 import { Type } from 'typebox'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
-import { Created, refusalIn, twilioRequest, urlDefault } from '../../http/twilio-api.ts'
+import { Created, refusalIn, retryOptions, twilioRequest, urlDefault } from '../../http/twilio-api.ts'
+import { explain, failedReceipt, twilioCause } from '../../http/twilio-errors.ts'
 import { isSignedByTwilio } from '../../http/twilio-signature.ts'
 import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
-import { isMessagingService, plusNumber } from './numbers.ts'
+import { isMessagingService, isName, plusNumber } from './numbers.ts'
 
 /** Twilio may accept the request although the message has already failed. */
 const failedStatuses: readonly string[] = ['failed', 'undelivered', 'canceled']
 
-/** Carriers block these senders. Twilio reports that in a receipt, or at once. */
-const unregistered: Partial<Record<string, string>> = {
-  30032: 'the toll-free sender is not verified',
-  30034: 'the sender is not registered for US 10DLC',
-}
 const Failed = Type.Object({ error_code: Type.Number() })
 
 export const twilio = httpKind({
@@ -30,7 +26,7 @@ export const twilio = httpKind({
   },
   request({ sender = senderDefault, ...login }, { to, text, receiptUrl }) {
     const from = isMessagingService(sender) ? { MessagingServiceSid: sender } : { From: plusNumber(sender) }
-    const receipt = receiptUrl === undefined ? {} : { StatusCallback: receiptUrl }
+    const receipt = receiptUrl === undefined ? {} : { StatusCallback: receiptUrl + retryOptions }
     return twilioRequest(login, 'Messages', { To: to, ...from, Body: text, ...receipt })
   },
   read(answer) {
@@ -41,38 +37,36 @@ export const twilio = httpKind({
     const { sid: providerId, status } = message
     if (!failedStatuses.includes(status)) return { outcome, providerId, response: status }
     const code = parsed(Failed, answer)?.error_code
-    return rejected('refused', code === undefined ? undefined : `${code} ${status}`)
+    return rejected('refused', code === undefined ? undefined : { code, text: `${code} ${status}` })
   },
-  causes: [
-    [/^(21211|21610|21614)\b/, 'number'],
-    [/^(21212|21606|30032|30034)\b/, 'sender'],
-    [/^(21608|572006)\b/, 'account'],
-    // The number's country is not enabled, or does not allow this sender.
-    [/^(21408|21612)\b/, null],
-  ],
-  callbacks: ({ url = urlDefault, receipts, ...keys }) => ({
+  callbacks: ({ url = urlDefault, sender = senderDefault, receipts, ...keys }) => ({
+    senderIsName: isName(sender),
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),
     isAuthentic: (callback) => isSignedByTwilio(callback, keys),
     readReceipt(callback) {
       const { MessageStatus: status = '', ErrorCode: code } = fieldsOf(callback)
       if (status === 'delivered' || status === 'read') return { delivery: 'delivered', said: status }
-      if (!failedStatuses.includes(status)) return null
-      const said = code ? `${status}, error ${code}` : status
-      const reason = unregistered[Number(code)]
-      return reason === undefined
-        ? { delivery: 'failed', said }
-        : { delivery: 'failed', said: `${said}: ${reason}`, cause: 'sender' }
+      return failedStatuses.includes(status) ? failedReceipt(status, code) : null
     },
     readReply(callback) {
-      const { MessageSid: id, From: from, Body: text = '' } = fieldsOf(callback)
+      const { MessageSid: id, From: from, Body: body = '', OptOutType: keyword } = fieldsOf(callback)
+      // A Messaging Service can have keywords of its own, and says which standard one they stand for.
+      const text = keyword === 'STOP' || keyword === 'START' ? keyword : body
       return id && from ? { id, from, text } : null
     },
+    replyQuery: retryOptions,
     answer: { status: 200, xml: '<Response/>' },
   }),
 })
 
-const rejected = (outcome: Verdict['outcome'], response: string | undefined): Verdict => ({
-  outcome,
-  response,
-  note: unregistered[Number.parseInt(response ?? '', 10)],
-})
+function rejected(outcome: Verdict['outcome'], refusal: ReturnType<typeof refusalIn>): Verdict {
+  const cause = twilioCause(refusal?.code)
+  // A daily limit comes with status 429, but does not pass in a moment.
+  const isFinal = outcome === 'unavailable' && cause === 'limit'
+  return {
+    outcome: isFinal ? 'refused' : outcome,
+    cause,
+    response: refusal?.text,
+    note: explain(refusal?.code),
+  }
+}

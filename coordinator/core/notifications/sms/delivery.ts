@@ -1,21 +1,23 @@
-/** Whether this installation can send SMS, based on its settings and on what its gateways have done. */
+/** The status of an SMS gateway or another account, and whether this installation can send SMS. */
 import { minuteMs } from '../../../../common/durations.ts'
+import type { AccountChannel } from '../accounts.ts'
+import type { AccountCause, Weight } from '../blame.ts'
 
 export type GatewayName = { name: string; kind: string }
 
 export const isConsole = ({ kind }: GatewayName): boolean => kind === 'console'
 
-/** A gateway's failures since it last accepted an SMS. Rejections that are about the number are left out. */
+/** An account's failures since it last accepted a message. Those of a destination are left out. */
 export type GatewayFailures = {
-  /** The time and the error of the latest. */
+  /** Of the latest. */
   at_ms: number
+  /** Of the latest among those that tell most. */
   said: string
-  /** One of them was certainly the gateway's, and will not pass by itself. */
+  cause: AccountCause | null
+  /** They are certainly the account's, and will not pass by themselves. */
   is_certain: boolean
-  /** The first time that it was unreachable, busy or unclear. */
+  /** The first time that it was unreachable or busy. */
   unavailable_since_ms: number | null
-  /** How many numbers it has rejected without a known reason. */
-  rejected_numbers: number
   /** Not all were tests. */
   affects_alerts: boolean
 }
@@ -32,11 +34,15 @@ export type GatewayEvidence = GatewayName & {
     arrived: boolean | null
     said: string | null
   } | null
-  /** The newest notification that a carrier blocked because of its sender. */
-  blocked: { at_ms: number; said: string } | null
+  /** The newest notification whose receipt counts against the account. */
+  blocked: Block | null
   /** The newest message that is known to have arrived, for each way of knowing. */
   arrivals: Record<Proof, number | null>
 }
+
+export type Block = Pick<GatewayFailures, 'at_ms' | 'said' | 'cause'>
+
+export type AccountEvidence = GatewayEvidence & { kind: Exclude<AccountChannel, 'sms'> }
 
 const proofs = ['test', 'answer', 'receipt'] as const
 type Proof = (typeof proofs)[number]
@@ -56,28 +62,47 @@ export type GatewayStatus =
   | { status: 'accepting'; at_ms: number }
   | { status: 'unanswered'; at_ms: number; is_accepted: boolean }
   | { status: 'proven'; at_ms: number; by: Proof }
-  | { status: 'lost'; at_ms: number; said: string | null; affects_alerts: boolean }
+  | ({ status: 'lost'; said: string | null } & Failed)
   /** `doubtful`: it may be a passing failure, or be due to the number. */
-  | { status: 'refusing' | 'doubtful'; at_ms: number; said: string; affects_alerts: boolean }
+  | ({ status: 'refusing' | 'doubtful'; said: string } & Failed)
+
+type Failed = Pick<GatewayFailures, 'at_ms' | 'cause' | 'affects_alerts'>
 
 /** By then an SMS has been tried several times. */
 const lastingMs = 2 * minuteMs
-/** One customer may well have two dead numbers. */
-export const rejectedNumbersMin = 3
 
 export const isGatewaysFault = (failures: GatewayFailures): boolean =>
-  failures.is_certain ||
-  failures.rejected_numbers >= rejectedNumbersMin ||
-  failures.at_ms - (failures.unavailable_since_ms ?? failures.at_ms) >= lastingMs
+  failures.is_certain || failures.at_ms - (failures.unavailable_since_ms ?? failures.at_ms) >= lastingMs
+
+export function withFailure(
+  before: GatewayFailures | null,
+  { weight, ...added }: Failed & { said: string; weight: Weight },
+): GatewayFailures {
+  // A customer's dead number must not replace the response that names the remedy.
+  const rankOf = (cause: AccountCause | null) => (cause === null ? 0 : cause === 'outage' ? 1 : 2)
+  const { said, cause } = before !== null && rankOf(before.cause) > rankOf(added.cause) ? before : added
+  return {
+    at_ms: added.at_ms,
+    said,
+    cause,
+    is_certain: weight === 'certain' || before?.is_certain === true,
+    unavailable_since_ms: before?.unavailable_since_ms ?? (weight === 'passing' ? added.at_ms : null),
+    affects_alerts: added.affects_alerts || before?.affects_alerts === true,
+  }
+}
+
+/** When the newest message that is known to have arrived was sent. 0 if there is none. */
+export const lastArrivalMs = ({ arrivals }: GatewayEvidence): number =>
+  Math.max(...proofs.map((by) => arrivals[by] ?? 0))
 
 export function gatewayStatus(gateway: GatewayEvidence): GatewayStatus {
   const known = fateOfNewest(gateway)
   const { failures, accepted_ms } = gateway
   // A message can arrive although its attempt had no clear outcome.
   if (failures !== null && !(known?.status === 'proven' && known.at_ms > failures.at_ms)) {
-    const { at_ms, said, affects_alerts } = failures
-    if (isGatewaysFault(failures)) return { status: 'refusing', at_ms, said, affects_alerts }
-    if (known?.status !== 'lost') return { status: 'doubtful', at_ms, said, affects_alerts }
+    const { at_ms, said, cause, affects_alerts } = failures
+    if (isGatewaysFault(failures)) return { status: 'refusing', at_ms, said, cause, affects_alerts }
+    if (known?.status !== 'lost') return { status: 'doubtful', at_ms, said, cause, affects_alerts }
   }
   return (
     known ?? (accepted_ms === null ? { status: 'untested' } : { status: 'accepting', at_ms: accepted_ms })
@@ -92,7 +117,7 @@ function fateOfNewest({ test, blocked, arrivals }: GatewayEvidence) {
   })
   if (blocked !== null) fates.push({ status: 'lost', ...blocked, affects_alerts: true })
   if (test?.arrived === false)
-    fates.push({ status: 'lost', at_ms: test.at_ms, said: test.said, affects_alerts: false })
+    fates.push({ status: 'lost', at_ms: test.at_ms, said: test.said, cause: null, affects_alerts: false })
   if (test?.arrived === null)
     fates.push({ status: 'unanswered', at_ms: test.at_ms, is_accepted: test.is_accepted })
   return fates.toSorted((a, b) => b.at_ms - a.at_ms)[0]

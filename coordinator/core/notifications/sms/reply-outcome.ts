@@ -94,7 +94,8 @@ export function decideReply<M extends Known>(
   const [first] = addressed
   switch (reading.kind) {
     case 'opt_out':
-      return 'opt_out'
+    case 'opt_in':
+      return reading.kind
     case 'other':
       return 'not_understood'
     case 'codes':
@@ -138,7 +139,7 @@ const refusalsMax = 3
  */
 export function isAnswerDue(answer: ReplyAnswerAlert, messages: readonly Received[]): boolean {
   if (!isRefusal(answer)) return true
-  if (answer.outcome === 'opt_out' || answer.outcome === 'not_alerted') return false
+  if (['opt_out', 'opt_in', 'not_alerted'].includes(answer.outcome)) return false
   const own = messages.filter(({ is_to_number }) => is_to_number)
   const count = own.findIndex((message) => message.answer === null)
   if (count < 0) return false

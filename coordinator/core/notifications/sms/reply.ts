@@ -3,6 +3,7 @@
  * the next person. So a reply counts if it has nothing but words that we know.
  */
 import { codeLength, isInAlphabet } from '../../incidents/code.ts'
+import { approval, quotationIn } from './reactions.ts'
 
 export type Reading =
   /**
@@ -14,8 +15,8 @@ export type Reading =
   | { kind: 'ack' | 'ok' }
   /** An approving reaction whose quotation, in the form of `lettersOf`, ends before the code. */
   | { kind: 'reaction'; quote: string }
-  /** It asks the provider to block all further messages. */
-  | { kind: 'opt_out' }
+  /** It asks the provider to block all further messages, or to stop blocking them. */
+  | { kind: 'opt_out' | 'opt_in' }
   | { kind: 'other' }
 
 /** Why answering a message changes nothing. `not_included`: its escalations are other people's. */
@@ -23,11 +24,17 @@ export type Settled =
   'already_acknowledged' | 'over' | 'not_included' | 'no_contact' | 'in_dashboard' | 'nothing_open'
 
 export type ReplyOutcome =
-  'acknowledged' | Settled | 'not_understood' | 'unknown_code' | 'which_alert' | 'opt_out' | 'not_alerted'
+  | 'acknowledged'
+  | Settled
+  | 'not_understood'
+  | 'unknown_code'
+  | 'which_alert'
+  | 'opt_out'
+  | 'opt_in'
+  | 'not_alerted'
 
 const ack = 'ACK(?:ED|NOWLEDGED?)?'
 const code = `[A-Z\\d]{${codeLength}}`
-const approval = '[👍👌✅✔☑❤♥🫡]'
 
 const ackWord = new RegExp(`^${ack}$`)
 const okWord = /^(OK|OKAY)$/
@@ -39,13 +46,10 @@ const ackAndCode = new RegExp(
   `^[\\s\\p{P}]*${ack}[\\s\\p{P}<=]*(?:CODE[\\s\\p{P}<=]*)?(?!CODE|OKAY)(${code})(?![\\p{L}\\d])`,
   'u',
 )
-/** How phones send a reaction as an SMS: `Liked “…”`, `Reacted 👍 to “…”` or `👍 to "…"`. */
-const reaction = new RegExp(
-  `^(?:LIKED|LOVED|(?:REACTED (?:WITH )?)?${approval}\\s*(?:TO\\b|(?=["“„«])))[^\\p{L}\\d]*(.+)$`,
-  'su',
-)
 const quotedCode = new RegExp(`ACK CODE (${code})[^\\p{L}\\d]*$`, 'u')
-const optOut = /^(STOP|STOPALL|UNSUBSCRIBE|CANCEL|END|QUIT|OPTOUT|REVOKE)$/
+/** Twilio's keywords. As there, they count only as the whole message. */
+const optOut = /^(STOP|STOPALL|UNSUBSCRIBE|CANCEL|END|QUIT|OPTOUT|REVOKE)[.! ]*$/
+const optIn = /^(START|UNSTOP|YES)[.! ]*$/
 
 /** On a Cyrillic or Greek keyboard, a code is typed with the letters that look the same. */
 const lookalikes = { from: 'АВСЕНКМОРТУХΑΒΕΖΗΚΜΝΟΡΤΥΧ', to: 'ABCEHKMOPTYXABEZHKMNOPTYX' }
@@ -75,12 +79,13 @@ const lengthMax = 1600
 
 export function readReply(typed: string): Reading {
   const text = normalized(typed.slice(0, lengthMax))
-  const [, quoted] = reaction.exec(text) ?? []
+  if (optOut.test(text)) return { kind: 'opt_out' }
+  if (optIn.test(text)) return { kind: 'opt_in' }
+  const quoted = quotationIn(typed.slice(0, lengthMax), normalized)
   if (quoted !== undefined) return readReaction(quoted)
   const certain = ackAndCode.exec(text)?.[1] ?? null
   const words = knownWordsOf(text)
   const codes = words && codesAmong(words.filter((word) => !ackWord.test(word) && !okWord.test(word)))
-  if (words !== null && words.length === 1 && optOut.test(words.join())) return { kind: 'opt_out' }
   if (codes !== null && codes.length > 0) return { kind: 'codes', codes, certain }
   if (certain !== null) return { kind: 'codes', codes: [certain], certain }
   if (words === null || codes === null || words.length === 0) return { kind: 'other' }

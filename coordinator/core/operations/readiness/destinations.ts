@@ -1,5 +1,6 @@
 /** Which contacts the channels other than SMS reach, and which destinations do not work. */
 import type { ChannelKind } from '../../notifications/channels.ts'
+import { alertAccountFailing } from '../../warnings/kinds/installation/alert-accounts.ts'
 import type { ContactPhone } from './alerted-phones.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
@@ -40,15 +41,21 @@ export function reviewMethods(
   }
 }
 
-export function destinations({
-  broken_methods: broken,
-  failing_destinations: failing,
-  email_only: emailOnly,
-}: ReadinessFacts): ReadinessItem {
+export function destinations(facts: ReadinessFacts): ReadinessItem {
+  const { broken_methods: broken, failing_destinations: failing, email_only: emailOnly } = facts
+  const accounts = alertAccountFailing.observe(facts).map((condition) => condition.facts)
+  if (accounts.length > 0)
+    return item('destinations', 'warning', accounts.map(({ name, text }) => `${name}: ${text}`).join(' '), {
+      consequence: 'Alerts on that channel do not arrive.',
+      steps: accounts.map(({ advice = alertAccountFailing.advice }) => step(advice)),
+    })
   const count = broken.count + failing.length
   if (count > 0) {
     const first = [
-      ...failing.slice(0, namedMax).map((one) => ({ ...one, why: `keeps failing: ${one.reason}` })),
+      ...failing.slice(0, namedMax).map((one) => ({
+        ...one,
+        why: one.has_opted_out ? 'opted out, until it texts START' : `keeps failing: ${one.reason}`,
+      })),
       ...broken.first.map((one) => ({ ...one, why: one.is_disabled ? 'disabled' : 'no account is set up' })),
     ]
     const text = first.map(({ name, channel, why }) => `${channel} of ${name} (${why})`)

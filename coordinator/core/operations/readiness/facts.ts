@@ -88,4 +88,10 @@ export type UntestedPhone = Named & {
 }
 
 /** `id` and `name` are the contact's. `id` is null for a destination of the operator. */
-export type FailingDestination = { id: string | null; name: string; channel: ChannelKind; reason: string }
+export type FailingDestination = {
+  id: string | null
+  name: string
+  channel: ChannelKind
+  reason: string
+  has_opted_out?: boolean
+}

@@ -28,13 +28,20 @@ function Urls() {
             Replies reach Mailscout only through these URLs. Enter the gateway’s URL at its provider for
             incoming SMS, and keep it secret.
           </p>
-          {gateways.map(({ name, reply_url }) =>
+          {gateways.map(({ name, reply_url, sender_is_name }) =>
             reply_url === null ? (
               <p key={name} class="quiet">
                 {name} cannot pass on replies.
               </p>
             ) : (
-              <CopyBlock key={name} text={reply_url} label={`URL for ${name}`} />
+              <div key={name} class="stack">
+                <CopyBlock text={reply_url} label={`URL for ${name}`} />
+                {sender_is_name && (
+                  <p class="field-hint">
+                    Nobody can reply yet, because the sender of {name} is a name. Change it to a number.
+                  </p>
+                )}
+              </div>
             ),
           )}
         </div>

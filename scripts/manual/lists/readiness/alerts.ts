@@ -25,9 +25,9 @@ warning only if no other step reaches anybody then. Add another step, or an over
   contacts: `Every phone that gets alerts must have received a test SMS, or answered an alert or a drill.
 Send the test from the checklist, and ask the contact whether it arrived. An invalid number makes the item
 fail.`,
-  destinations: `A destination [keeps failing](../alerts/channels.md#when-a-destination-fails), is disabled or
-lacks its account: fix the cause, and send a test message. The item also warns of a policy that alerts only by
-e-mail, because a mail outage can stop its own alert. Add another channel, such as ntfy.`,
+  destinations: `A destination [keeps failing](../alerts/channels.md#when-a-destination-fails), is disabled,
+or its account is missing or fails: fix the cause, and send a test message. The item also warns of a policy
+that alerts only by e-mail, because a mail outage can stop its own alert. Add another channel, such as ntfy.`,
   severe_warnings: `A [severe warning](../alerts/warnings.md#choose-who-gets-warnings), such as lost mail,
 would reach nobody under the named policy. Turn on **Severe warnings by SMS** there, or give the first step a
 free channel. If you chose to send no warnings, the item is only a suggestion.`,

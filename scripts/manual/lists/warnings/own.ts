@@ -9,8 +9,10 @@ export const aboutDestinations: Record<WarningKind<'destination'>, WarningHelp> 
     todo: 'Fix the cause, and send the destination a test message.',
   },
   destination_disabled: {
-    means: "The destination's provider says that it is gone, so it gets no alerts.",
-    todo: 'Enter a new address, or send the destination a test message to enable it again.',
+    means: `The destination's provider says that it is gone, or its owner has
+      [opted out of SMS](../alerts/sms.md#opting-out), so it gets no alerts.`,
+    todo: `Enter a new address, or send the destination a test message to enable it again. After an opt-out,
+      its owner texts \`START\`.`,
   },
 }
 
@@ -96,8 +98,13 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
   },
   forwards_refused: { means: 'The forwards of unrelated customers bounce with the same response.' },
   sms_gateway: {
-    means: 'An [SMS gateway](../alerts/sms.md) does not accept messages, or carriers block its sender.',
+    means: 'An [SMS gateway](../alerts/sms.md) does not accept messages, or they do not arrive.',
     todo: 'Check the login, credit and sender under **Settings → SMS gateways**, and send a test SMS.',
+  },
+  alert_account: {
+    means: `The account for alert e-mails or for calls [fails](notifications.md#whose-failure-it-is), or an
+      ntfy server takes no more messages from Mailscout.`,
+    todo: 'Follow the remedy that the fault names, and send a test message on that channel.',
   },
   background_work: {
     means: `Some of the coordinator's [work keeps

@@ -1,4 +1,4 @@
-/** A provider has said that a destination is gone, so nothing more is sent to it. */
+/** A destination is gone, or its owner has opted out, so nothing more is sent to it. */
 
 import type { Brief } from '../../../notifications/brief.ts'
 import type { DestinationEvidence } from '../../evidence.ts'
@@ -7,10 +7,17 @@ import { type DestinationFacts, nameOfDestination } from './failing.ts'
 
 const advice = 'It gets no alerts. Enter a new address, or send it a test message to enable it again.'
 
-const brief = ({ reason }: Pick<DestinationFacts, 'reason'>): Brief => ({
-  forms: ['it gets no more alerts'],
-  quote: reason,
-})
+/** Nothing but an opt-out disables a number for SMS. */
+const adviceOf = ({ channel }: DestinationFacts): string =>
+  channel === 'sms'
+    ? 'It gets no SMS until its owner texts START or UNSTOP to the sender. If replies do not reach ' +
+      'Mailscout, send it a test message afterwards.'
+    : advice
+
+const brief = ({ channel, reason }: DestinationFacts): Brief =>
+  channel === 'sms'
+    ? { forms: ['it has opted out'], notes: ['It gets no SMS until it replies START'] }
+    : { forms: ['it gets no more alerts'], quote: reason }
 
 export const destinationDisabled: OwnKind<DestinationFacts, DestinationEvidence> = {
   title: 'Destination disabled',
@@ -23,9 +30,10 @@ export const destinationDisabled: OwnKind<DestinationFacts, DestinationEvidence>
   brief,
   describe: ({ address, reason }) => `It is disabled: ${reason} (${address})`,
   advice,
-  wording: ({ channel, owner, address, reason }) => ({
-    title: `DESTINATION DISABLED: ${channel} of ${owner}`,
-    details: { address, response: reason, advice },
-    sms: { before: `${channel} of `, name: owner, brief: brief({ reason }) },
+  adviceOf,
+  wording: (facts) => ({
+    title: `DESTINATION DISABLED: ${nameOfDestination(facts)}`,
+    details: { address: facts.address, response: facts.reason, advice: adviceOf(facts) },
+    sms: { before: `${facts.channel} of `, name: facts.owner, brief: brief(facts) },
   }),
 }
