@@ -56,6 +56,7 @@ const coordinatorOptions = (settings: Record<string, string> = {}) => ({
     DATA_DIR: join(folder, 'coordinator'),
     DATABASE_URL: relay.url,
     MAILSCOUT_OPERATOR_KEY: operatorKey,
+    MAILSCOUT_TRIAL: 'on',
     ...settings,
   }),
   runtime: systemRuntime,
