@@ -49,7 +49,8 @@ export const email: Channel = {
 
 export const noAccount: Sent = {
   outcome: 'unavailable',
-  cause: 'account',
+  cause: 'missing',
+  carrier: accountKeys.email,
   said: 'no account for alert e-mails is set up',
 }
 

@@ -27,7 +27,12 @@ export const voice: Channel = {
   async send({ address }, outgoing, way) {
     const twilio = way.outlets.voice
     if (twilio === null)
-      return { outcome: 'unavailable', cause: 'account', said: 'phone calls are not set up' }
+      return {
+        outcome: 'unavailable',
+        cause: 'missing',
+        carrier: accountKeys.voice,
+        said: 'phone calls are not set up',
+      }
     const to = numberOf(address)
     const error = callError(twilio, to)
     if (error !== null) return { outcome: 'refused', cause: 'address', said: `the number ${error}` }

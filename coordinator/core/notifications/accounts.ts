@@ -8,6 +8,7 @@ export const publicNtfyKey = `${accountKeys.ntfy}ntfy.sh`
 export type AccountChannel = 'sms' | keyof typeof accountKeys
 
 const usualRemedies: Record<AccountCause, string> = {
+  missing: 'Set it up under Settings',
   login: 'Correct its credentials',
   limit: 'Add credit, or raise its sending limit',
   account: 'Check its URL, and whether the provider has suspended or restricted it',

@@ -6,6 +6,8 @@ const owners = {
   /** It does not exist, or cannot receive such messages. */
   address: 'destination',
   opt_out: 'destination',
+  /** It has not been set up. */
+  missing: 'account',
   login: 'account',
   /** Its credit or its quota is used up. */
   limit: 'account',

@@ -30,7 +30,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { type DestinationKey, destinationKeyOf } from '../../store/notifications/destinations.ts'
 import {
   type KnownGateway,
-  listFailingNtfyKeys,
+  listFailedWithinDay,
   lockState,
   noteAcceptance,
   noteBlock,
@@ -52,14 +52,22 @@ export const knownGateways = (gateways: readonly Gateway[]): KnownGateway[] =>
 export const readGateways = (sql: Sql, settings: Pick<Outlets, 'gateways'>): Promise<GatewayEvidence[]> =>
   readGatewayEvidence(sql, knownGateways(settings.gateways))
 
-/** The accounts of the channels other than SMS. */
+/**
+ * The accounts of the channels other than SMS. An ntfy server, or an account that is not set up, may never be
+ * tried again, so it is left out a day after its last failure.
+ */
 export async function readAccounts(sql: Sql, { smtp, voice }: Outlets): Promise<AccountEvidence[]> {
-  const known = (await listFailingNtfyKeys(sql)).map((fingerprint): KnownGateway => {
-    const name = fingerprint === publicNtfyKey ? 'ntfy.sh' : 'A self-hosted ntfy server'
-    return { name, kind: 'ntfy', fingerprint }
-  })
-  if (smtp) known.push({ name: 'Account for alert e-mails', kind: 'email', fingerprint: accountKeys.email })
-  if (voice) known.push({ name: 'Account for phone calls', kind: 'voice', fingerprint: accountKeys.voice })
+  const failed = await listFailedWithinDay(sql)
+  const known = failed
+    .filter((key) => key.startsWith(accountKeys.ntfy))
+    .map((fingerprint): KnownGateway => {
+      const name = fingerprint === publicNtfyKey ? 'ntfy.sh' : 'A self-hosted ntfy server'
+      return { name, kind: 'ntfy', fingerprint }
+    })
+  if (smtp || failed.includes(accountKeys.email))
+    known.push({ name: 'Account for alert e-mails', kind: 'email', fingerprint: accountKeys.email })
+  if (voice || failed.includes(accountKeys.voice))
+    known.push({ name: 'Account for phone calls', kind: 'voice', fingerprint: accountKeys.voice })
   return (await readGatewayEvidence(sql, known)) as AccountEvidence[]
 }
 

@@ -1,5 +1,4 @@
 /** What is known of each SMS gateway, by the fingerprint of its settings, and of the other accounts. */
-import { accountKeys } from '../../core/notifications/accounts.ts'
 import { causes, type Suspect, whoseFailure } from '../../core/notifications/blame.ts'
 import type {
   Block,
@@ -94,11 +93,10 @@ export async function noteBlock(sql: Sql, fingerprint: string, { at_ms, said, ca
     where fingerprint = ${fingerprint} and (blocked_at is null or blocked_at <= ${at_ms})`
 }
 
-/** A server may never be used again, and its limits are daily ones, so older failures are left out. */
-export async function listFailingNtfyKeys(sql: Sql): Promise<string[]> {
+export async function listFailedWithinDay(sql: Sql): Promise<string[]> {
   const rows = await sql<{ fingerprint: string }[]>`
     select fingerprint from gateway_states
-    where starts_with(fingerprint, ${accountKeys.ntfy}) and failed_at > now() - interval '24 hours'
+    where failed_at > now() - interval '24 hours'
     order by fingerprint`
   return rows.map(({ fingerprint }) => fingerprint)
 }

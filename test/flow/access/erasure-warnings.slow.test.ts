@@ -1,5 +1,5 @@
 /** The warnings to the operator and the team lose an erased customer's or contact's part. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { ownCustomerId } from '../../../coordinator/core/operations/built-in.ts'
 import { erasureQueue } from '../../../coordinator/flow/access/erasures.ts'
 import { summaryQueue } from '../../../coordinator/flow/warnings/summaries.ts'
@@ -12,6 +12,7 @@ import {
   reviewAlertsNext,
   reviewDestinationsNext,
 } from '../../support/coordinator/queues.ts'
+import { startMailAccount } from '../../support/notifications/operator-accounts.ts'
 import { beginProblem, endProblem } from '../../support/warnings/problems.ts'
 import { storyStartMs, WarningStory } from '../../support/warnings/story.ts'
 
@@ -47,6 +48,10 @@ test('a contact who got the alerts about Mailscout goes from the warning that th
     insert into customers (id, name, service_level_id)
     select ${ownCustomerId}, 'Own mail', service_level_id from customers where name = 'Acme'`
   await story.setOperator([])
+  const mail = await startMailAccount()
+  onTestFinished(mail.close)
+  mail.rejection = { stage: 'rcpt', response: '450 4.1.2 <quenby@private.example>: Domain not found' }
+  await story.ask('PATCH', 'settings', { smtp: mail.smtp })
   const methods = [
     { kind: 'sms', address: '+61491579999' },
     { kind: 'email', address: 'quenby@private.example' },

@@ -34,6 +34,15 @@ describe('e-mail', () => {
     expect(await faults()).toHaveLength(2)
   })
 
+  test('without an account is a fault too, which ends a day after the last attempt', async () => {
+    await accounts.configure({ smtp: null })
+    await outage(toAnn)
+    expect([await faults(), await countedFailures()]).toEqual([[containing(/e-mails.*Set it up/s)], 0])
+    await api.admin`update gateway_states set failed_at = failed_at - interval '25 hours'`
+    await api.admin`update pages set due_at = now() + interval '1 hour' where state = 'pending'`
+    expect(await faults()).toHaveLength(2)
+  })
+
   test('unknown mailboxes never count against the account', async () => {
     mail.rejection = { stage: 'rcpt', response: '550 5.1.1 User unknown' }
     for (const name of ['a', 'b', 'c']) await outage({ kind: 'email', address: `${name}@example.org` })

@@ -28,7 +28,7 @@ export const consoleKind: KindOf<Record<never, never>> = {
         const [oldest] = printed
         if (printed.size >= printedMax && oldest !== undefined) printed.delete(oldest)
         printed.add(reference)
-        throw new Rejection('account', 'it only prints messages and cannot reach a phone')
+        throw new Rejection('missing', 'it only prints messages and cannot reach a phone')
       },
     }
   },
