@@ -29,7 +29,6 @@ export type JobContext = WorkContext & SafetyNetContext & { retentionDays: numbe
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context
   const review = (name: string, run: Job['run']): Job => ({ name, everyMs: 10 * secondMs, run })
-  const reviewFaults = installationReview(context)
   const expiredRows = features.flatMap((feature) => feature.expiredRows ?? [])
   return [
     { name: 'following the clock', everyMs: 2 * secondMs, run: () => followClock(context, queues) },
@@ -39,6 +38,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
     review('comparing refused forwards', () => compareRefusals(database.system)),
     review('involving the team', () => involveTeam(database.system)),
+    review('reporting what faults no longer cover', () => reportUncovered(context)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
     review('forgetting former destinations', () => forgetFormerDestinations(database.system)),
     {
@@ -48,10 +48,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       ifStopped: 'safety_net_stopped',
     },
     {
-      // In this order, so that a new destination gets a fault instead of the alerts that it covers.
-      ...review('reporting faults of the installation', () =>
-        reviewFaults().finally(() => reportUncovered(context)),
-      ),
+      ...review('reporting faults of the installation', installationReview(context)),
       ifStopped: 'faults_stopped',
     },
     { name: 'counting the tests of probes', everyMs: 15 * secondMs, run: () => countProbeTests(context) },

@@ -316,6 +316,7 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
     'coordinator/flow/alerting/mass-outage-hold.ts',
     // The answer to a reply is about no problem.
     'coordinator/flow/alerting/replies.ts',
+    'coordinator/flow/alerting/unevaluated.ts',
     'coordinator/flow/alerting/unreached.ts',
     'coordinator/flow/incidents/monitoring-outage.ts',
     // A test message is about no problem.

@@ -70,7 +70,8 @@ export function withStatus(logged: LoggedAlert): LadderAlert {
 }
 
 function statusOf({ state, delivery, attempts }: LoggedAlert): AlertStatus {
-  if (state === 'pending' || state === 'sending') return attempts > Number(state === 'sending') ? 'retrying' : 'sending'
+  if (state === 'pending' || state === 'sending')
+    return attempts > Number(state === 'sending') ? 'retrying' : 'sending'
   if (state !== 'accepted') return state
   return delivery === null || delivery === 'awaited' || delivery === 'missing' ? 'sent' : delivery
 }

@@ -45,7 +45,7 @@ export function reportUnevaluated(
   return { outage: { ...outage, told_ms: nowMs, round: outage.round + 1 }, mode: 'together' }
 }
 
-/** An unevaluated incident that no fault covers at a destination. `is_told`: it needs no UNCONFIRMED there. */
+/** An incident that no fault covers at a destination. `is_told`: it needs no UNCONFIRMED there. */
 export type Uncovered = { customer_id: string; id: string; is_told: boolean }
 
 /**

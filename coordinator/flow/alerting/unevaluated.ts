@@ -8,7 +8,6 @@ import {
   reportUnevaluated,
   type Uncovered,
 } from '../../core/incidents/monitoring-outage.ts'
-import { supportsAlert } from '../../core/notifications/carries.ts'
 import { isSystem } from '../../core/notifications/channels.ts'
 import { listLive } from '../../store/alerting/subjects.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -30,7 +29,7 @@ import { readInputs } from './read-inputs.ts'
 /** How many incidents are explained anew at a time. If more have lost their cover, BLIND is sent. */
 const batchSize = 1000
 
-/** `fresh`: the incidents that the engine sees for the first time. `aloneIds`: those that came before BLIND. */
+/** `fresh`: the incidents that the engine has not seen yet. `aloneIds`: those that came before BLIND. */
 type Situation = {
   outage: MonitoringOutage | null
   unjudged: number
@@ -75,10 +74,7 @@ export async function reportUncovered(context: DatabaseContext): Promise<void> {
     withRetry(context.runtime, () =>
       inTransaction(context, async (tx) => work(tx, await databaseNowMs(tx.sql))),
     )
-  // The other destinations were told at once.
-  const people = operatorsOf(context).filter(
-    ({ channel }) => !isSystem(channel) && supportsAlert(channel, { type: 'blind_over' }),
-  )
+  const people = operatorsOf(context).filter(({ channel }) => !isSystem(channel))
   const lost = await Promise.all(
     people.map(({ address }) => listLostCover(context.database.system, address, batchSize)),
   )

@@ -1,3 +1,4 @@
+/** Records the outcome of an attempt: in the outbox, the incident's log and the health of what failed. */
 import type { Sent } from '../../channels/channel.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -24,7 +25,7 @@ export async function recordSent(
   context: DatabaseContext,
   notification: ClaimedNotification,
   key: DestinationKey,
-  sent: Sent & { text: string; isWithheld: boolean },
+  sent: Sent & { text: string },
 ) {
   const {
     outcome,
@@ -65,8 +66,7 @@ export async function recordSent(
     const inDoubt = sent.inDoubt ?? outcome === 'unknown'
     await failAttempt(sql, notification, coordinatorId, { delayMs, error, inDoubt })
     const { channel, kind } = notification
-    if (!sent.isWithheld && blamesDestination)
-      await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
+    if (blamesDestination) await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
     if (delayMs === null) return await logOutcome(tx, notification, 'page_failed', { error, ...tried })
     if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
     await logFailedAttempt(tx, notification, { error, ...(inDoubt && { in_doubt: true }) })

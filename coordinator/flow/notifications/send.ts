@@ -56,7 +56,6 @@ export async function sendNotification(
     recordSent(context, notification, key, {
       text: wholeText(outgoing.message),
       ...sent,
-      isWithheld: false,
     })
 }
 

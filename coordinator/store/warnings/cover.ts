@@ -74,12 +74,18 @@ export async function listUncovered(
     limit ${limit}`
 }
 
-/** Those that a fault has explained, and of which the address now knows nothing. */
+/**
+ * Those that a fault has explained, and of which the address now knows nothing. An address that has got no
+ * such fault was told at once, or is new and is about to get the fault.
+ */
 export const listLostCover = (sql: Sql, address: string, limit: number) =>
   sql<{ customer_id: string; id: string; code: string }[]>`
     select customer_id, id, code from ${unevaluatedIncidents(sql)} and covered_by is not null
       and not ${isCoveredAt(sql, address)} and not ${isToldAt(sql, address)}
       and not exists (select from fleet where ${isBlindAt(sql, address)})
+      and exists (
+        select from findings f join pages n on n.finding_id = f.id
+        where ${isRecent(sql)} and n.kind = 'fault' and n.facts ? 'code' and n.address = ${address})
     limit ${limit}`
 
 /** The acknowledgement was the fault's, so it ends with the cover. */
@@ -87,7 +93,8 @@ export const withdrawFaultAcknowledgement = (sql: Sql, ids: readonly string[]) =
   withdrawAsOperator(
     sql,
     sql`i.id = any(${[...ids]}::uuid[]) and i.witnessed_at is null and not (
-      select ${isCovered(sql, sql`true`)} from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`,
+      select ${isCovered(sql, sql`true`)}
+      from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`,
   )
 
 /** Those that the operator has yet to acknowledge. A fault does not explain failures that a quorum sees. */

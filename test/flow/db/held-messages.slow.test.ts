@@ -1,7 +1,9 @@
 /** What 0.8 had queued or held is still sent. It marked a held row with a sentence and no attempt. */
+
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { reportUncovered } from '../../../coordinator/flow/alerting/unevaluated.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
@@ -9,7 +11,7 @@ import { customerWithMonitor, databaseOfRelease } from '../../support/database/r
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
-const id = newId()
+const [id, faultId] = [newId(), newId()]
 const phones = {
   operator: '+61400000000',
   held: '+61400000001',
@@ -30,7 +32,7 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
   const cause = { outcome: 'no_data', place: null, text: 'no results', facts: { code: 'no_results' } }
   await admin`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages, covered_by)
-    values (${id}, ${id}, ${id}, 'K7QX', 'unconfirmed', now(), now(), ${admin.json(cause)}, '[]', ${[id]}::uuid[])`
+    values (${id}, ${id}, ${id}, 'K7QX', 'unconfirmed', now(), now(), ${admin.json(cause)}, '[]', ${[faultId]}::uuid[])`
   await admin`
     insert into escalations (customer_id, subject_id, owner_id, monitor_id, held, progress)
     values (${id}, ${id}, ${id}, ${id}, false, '{"screened": "unconfirmed"}')`
@@ -38,6 +40,10 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
     insert into findings (customer_id, id, monitor_id, kind, key, urgency, facts, since, opened_at, flapping,
       notified)
     values (${id}, ${id}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(), false, true)`
+  // The fault was over an hour ago.
+  await admin`
+    insert into findings (customer_id, id, kind, key, urgency, facts, since, opened_at, closed_at, flapping, notified)
+    values (${teamId}, ${faultId}, 'shared_cause', '', 'normal', '{}', now(), now(), now() - interval '1 hour', false, false)`
   await admin`insert into contacts (customer_id, id, name) values (${id}, ${id}, 'Ann')`
   for (const phone of Object.values(phones))
     await admin`
@@ -49,7 +55,9 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
     finding_id: id,
     facts: admin.json({ ...warning, rechecked_after_ms: 0 }),
   }
+  const fault = { kind: 'fault', finding_id: faultId, facts: admin.json({ code: 'K7QY' }), customer_id: null }
   for (const row of [
+    { address: phones.operator, ...fault, recipient: 'operator', state: 'accepted' },
     {
       address: phones.operator,
       kind: 'unconfirmed',
@@ -74,7 +82,9 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
 
   const database = await openDatabase({ address, logger, runtime })
   onTestFinished(() => database.close())
-  expect(await admin`select address, hold, last_error, last_failure from pages order by address`).toEqual([
+  expect(
+    await admin`select address, hold, last_error, last_failure from pages where kind <> 'fault' order by address`,
+  ).toEqual([
     { address: phones.held, hold: 'check', last_error: null, last_failure: null },
     { address: phones.claimed, hold: 'check', last_error: null, last_failure: null },
     { address: phones.retried, hold: null, last_error: '503', last_failure: '503' },

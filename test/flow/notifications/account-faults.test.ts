@@ -184,6 +184,8 @@ test.each([
   mail.rejection = { stage: 'data', response: '550 5.4.5 Daily user sending limit exceeded.' }
   await outage({ kind: 'email', address: 'ann@example.org' }, chats.methods.teams)
   await faults()
+  await api.admin`update pages set created_at = created_at - interval '2 minutes' where kind = 'fault'`
+  await faults()
   mail.rejection = null
   await retry(1)
   await faults()

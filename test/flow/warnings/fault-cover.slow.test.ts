@@ -74,6 +74,21 @@ test('a destination whose fault was not delivered gets what it would have covere
   expect(await alerts(2)).toEqual([blind])
 })
 
+test('a phone that was called about the monitors is not called again while they recover', async () => {
+  const { story, ...causes } = await begin()
+  const own = [{ kind: 'voice', address: '+61400000099' }]
+  await story.ask('PATCH', 'settings', { operator_destinations: own })
+  onTestFinished(async () => void (await story.ask('PATCH', 'settings', { operator_destinations: [] })))
+  const calls = () =>
+    story.admin`select from pages where channel = 'voice' and kind in ('unconfirmed', 'blind')`
+  causes.begin('link')
+  await story.pass(18)
+  expect(await calls()).toHaveLength(5)
+  causes.end()
+  await story.pass(8)
+  expect(await calls()).toHaveLength(5)
+})
+
 test('a fault that is still in its delay leaves when the first UNCONFIRMED would have', async () => {
   const { story, texts, ...causes } = await begin()
   // Reviews this far apart see the problem, but never for long enough to end its delay.

@@ -40,7 +40,8 @@ export class Work {
 
   async runJobs(nowMs: number): Promise<void> {
     for (const { name, everyMs, run } of this.#jobs) {
-      const isPrompt = promptJobs.test(name) || (this.isReportingFaults && /reporting faults/.test(name))
+      const isPrompt =
+        promptJobs.test(name) || (this.isReportingFaults && /reporting (what )?faults/.test(name))
       const waitMs = isPrompt ? everyMs : Math.max(everyMs, rarelyMs)
       if (!this.#ranMs.has(name)) this.#ranMs.set(name, nowMs)
       if (nowMs < (this.#ranMs.get(name) ?? 0) + waitMs) continue

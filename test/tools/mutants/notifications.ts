@@ -132,8 +132,8 @@ export const notificationMutants: Mutant[] = [
   {
     name: 'repeat-after-a-crash-not-marked',
     file: 'coordinator/store/notifications/claim.ts',
-    find: "doubts = doubts + (state = 'sending' and",
-    replace: 'doubts = doubts + (false and',
+    find: "doubts = doubts + (state = 'sending')",
+    replace: 'doubts = doubts + (false)',
     why: 'What a vanished coordinator was sending may have been sent.',
     caughtBy: {
       file: pages,

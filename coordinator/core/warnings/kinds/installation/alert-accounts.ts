@@ -2,7 +2,7 @@
 import { type AccountChannel, remedyOf } from '../../../notifications/accounts.ts'
 import type { AccountCause } from '../../../notifications/blame.ts'
 import { notesOf } from '../../../notifications/brief.ts'
-import { type GatewayEvidence, gatewayStatus, isFailing } from '../../../notifications/sms/delivery.ts'
+import { type GatewayEvidence, gatewayStatus } from '../../../notifications/sms/delivery.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault, type Sighting } from '../../fault.ts'
 
@@ -18,8 +18,7 @@ const lossText = (messages: string, cause: AccountCause | null): string =>
     ? `Carriers block its ${messages}`
     : `Its ${messages} do not arrive`
 
-/** `isLast`: its channel has no other account that works. */
-function sightingOf(account: GatewayEvidence, channel: AccountChannel, isLast = true): Sighting[] {
+function sightingOf(account: GatewayEvidence, channel: AccountChannel): Sighting[] {
   const key = account.name
   const name = channel === 'sms' ? `Gateway ${key}` : key
   const state = gatewayStatus(account)
@@ -37,7 +36,6 @@ function sightingOf(account: GatewayEvidence, channel: AccountChannel, isLast = 
       name,
       text: `${what}: ${state.said}`,
       brief,
-      ...(isLast && { breaks: channel }),
       ...(remedy && { advice: `${remedy}. ${test}` }),
     },
   ]
@@ -46,8 +44,7 @@ function sightingOf(account: GatewayEvidence, channel: AccountChannel, isLast = 
 export const smsGatewayFailing = fault<InstallationEvidence>({
   title: 'SMS gateway failing',
   advice: 'Check its login, credit and sender under Settings > SMS gateways, and send a test SMS there.',
-  find: ({ sms_gateways }) =>
-    sms_gateways.flatMap((gateway) => sightingOf(gateway, 'sms', sms_gateways.every(isFailing))),
+  find: ({ sms_gateways }) => sms_gateways.flatMap((gateway) => sightingOf(gateway, 'sms')),
 })
 
 export const alertAccountFailing = fault<InstallationEvidence>({
