@@ -42,8 +42,10 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
     values (${id}, ${id}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(), false, true)`
   // The fault was over an hour ago.
   await admin`
-    insert into findings (customer_id, id, kind, key, urgency, facts, since, opened_at, closed_at, flapping, notified)
-    values (${teamId}, ${faultId}, 'shared_cause', '', 'normal', '{}', now(), now(), now() - interval '1 hour', false, false)`
+    insert into findings (customer_id, id, kind, key, urgency, facts, since, opened_at, closed_at,
+      close_reason, flapping, notified)
+    values (${teamId}, ${faultId}, 'shared_cause', '', 'normal', '{}', now(), now(), now() - interval '1 hour',
+      'cleared', false, false)`
   await admin`insert into contacts (customer_id, id, name) values (${id}, ${id}, 'Ann')`
   for (const phone of Object.values(phones))
     await admin`
