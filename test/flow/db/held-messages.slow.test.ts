@@ -11,7 +11,7 @@ import { customerWithMonitor, databaseOfRelease } from '../../support/database/r
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
-const [id, faultId] = [newId(), newId()]
+const [id, faultId, warningId] = [newId(), newId(), newId()]
 const phones = {
   operator: '+61400000000',
   held: '+61400000001',
@@ -20,7 +20,13 @@ const phones = {
 }
 const route = { mx: 'mx2', family: 'ipv4', since_ms: 0, region: 'eu', outcome: 'refused', words: null }
 const warning = {
-  ...{ type: 'warning', finding_id: id, finding_kind: 'route_failing', monitor_id: id, monitor_name: 'Mail' },
+  ...{
+    type: 'warning',
+    finding_id: warningId,
+    finding_kind: 'route_failing',
+    monitor_id: id,
+    monitor_name: 'Mail',
+  },
   ...{ urgency: 'normal', since_ms: 0, text: 'mx2 has not accepted mail' },
 }
 const waits = 'it waits, because an alert may cover the same problem'
@@ -39,7 +45,7 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
   await admin`
     insert into findings (customer_id, id, monitor_id, kind, key, urgency, facts, since, opened_at, flapping,
       notified)
-    values (${id}, ${id}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(), false, true)`
+    values (${id}, ${warningId}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(), false, true)`
   // The fault was over an hour ago.
   await admin`
     insert into findings (customer_id, id, kind, key, urgency, facts, since, opened_at, closed_at,
@@ -54,7 +60,7 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
   // Its check was asked for so long ago that it is sent without it.
   const checked = {
     kind: 'warning',
-    finding_id: id,
+    finding_id: warningId,
     facts: admin.json({ ...warning, rechecked_after_ms: 0 }),
   }
   const fault = { kind: 'fault', finding_id: faultId, facts: admin.json({ code: 'K7QY' }), customer_id: null }
