@@ -82,8 +82,6 @@ function acknowledgementsOf(incident: ReadIncident, { unnamed, put_off_ms }: Bac
       at_ms: acknowledged_at,
       by: unnamed.includes(incident.customer_id) ? null : acknowledged_by,
     })
-  // The incident shows that acknowledgement as its own only until the customer is alerted.
-  if (put_off_ms !== null && acknowledged_by !== 'operator')
-    all.push({ side: 'operator', at_ms: put_off_ms, by: 'operator' })
+  if (put_off_ms !== null) all.push({ side: 'operator', at_ms: put_off_ms, by: 'operator' })
   return all
 }

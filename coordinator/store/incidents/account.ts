@@ -11,7 +11,7 @@ import type { ReadIncident } from './incidents.ts'
 export type Background = {
   domain: string | null
   is_witnessed: boolean
-  /** When the operator acknowledged it while it was unconfirmed. */
+  /** The operator's acknowledgement while it was unconfirmed, unless `acknowledged_at` still shows it. */
   put_off_ms: number | null
   /** The owners whose escalation was acknowledged with a key that has no name. */
   unnamed: string[]
@@ -23,7 +23,11 @@ export async function readBackground(sql: Sql, { customer_id, id }: ReadIncident
     await sql<Background[]>`
       select coalesce(i.domain,
           case when m.target_generation = 1 or i.resolved_at is null then ${namedDomain(sql)} end) as domain,
-        i.witnessed_at is not null as is_witnessed, i.put_off_at as put_off_ms, clock_timestamp() as now_ms,
+        i.witnessed_at is not null as is_witnessed, clock_timestamp() as now_ms,
+        case when i.acknowledged_at is null or exists (
+          select from escalations
+          where subject_id = i.id and owner_id = i.customer_id and acknowledged_at is not null)
+          then i.put_off_at end as put_off_ms,
         array(select owner_id::text from escalations where subject_id = i.id and acknowledged_by_unnamed_key)
           as unnamed
       from incidents i join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id

@@ -96,3 +96,12 @@ test('an acknowledged UNCONFIRMED that is confirmed still shows that, and ends w
   Object.assign(server, { isUp: true, failure: undefined })
   expect(await texts(6)).toContainEqual(expect.stringMatching(/^operator: UP acme: acme2.*, after .*1\d min/))
 })
+
+test("the account states an operator's acknowledgement by key once", async () => {
+  const { story, texts, endAllWith, account } = await begin()
+  endAllWith(unreachable)
+  await texts(6)
+  const [incident] = await story.admin`select id from incidents`
+  await story.ask('POST', `incidents/${incident?.id}/acknowledge`, {})
+  expect((await account()).match(/acknowledged/g)).toHaveLength(1)
+})
