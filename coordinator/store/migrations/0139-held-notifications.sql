@@ -2,9 +2,13 @@
 alter table pages add column hold text;
 
 -- An UNCONFIRMED or BLIND that a fault covered was never sent. It is now written once the cover ends.
-delete from pages
-where kind in ('unconfirmed', 'blind') and recipient = 'operator' and state in ('pending', 'sending')
-  and last_error is not null and attempts = (state = 'sending')::int;
+with covered as (
+  delete from pages
+  where kind in ('unconfirmed', 'blind') and recipient = 'operator'
+    and state in ('pending', 'sending', 'cancelled')
+    and last_error is not null and attempts = (state = 'sending')::int
+  returning customer_id, id)
+delete from phone_links where (customer_id, page_id) in (select * from covered);
 
 update pages set last_error = null,
   hold = case when facts ? 'rechecked_after_ms' then 'check' else 'outage' end

@@ -4,14 +4,16 @@ import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { teamId } from '../../../coordinator/core/access/team.ts'
+import { gatewayStatus } from '../../../coordinator/core/notifications/sms/delivery.ts'
 import { reportUncovered } from '../../../coordinator/flow/alerting/unevaluated.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
+import { readGatewayEvidence } from '../../../coordinator/store/notifications/gateway-states.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
 import { customerWithMonitor, databaseOfRelease } from '../../support/database/released.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
-const [id, faultId, warningId] = [newId(), newId(), newId()]
+const [id, warningId, faultId] = [newId(), newId(), newId()]
 const phones = {
   operator: '+61400000000',
   held: '+61400000001',
@@ -45,7 +47,8 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
   await admin`
     insert into findings (customer_id, id, monitor_id, kind, key, urgency, facts, since, opened_at, flapping,
       notified)
-    values (${id}, ${warningId}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(), false, true)`
+    values (${id}, ${warningId}, ${id}, 'route_failing', '', 'normal', ${admin.json(route)}, now(), now(),
+      false, true)`
   // The fault was over an hour ago.
   await admin`
     insert into findings (customer_id, id, kind, key, urgency, facts, since, opened_at, closed_at,
@@ -73,6 +76,7 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
       recipient: 'operator',
       last_error: waits,
     },
+    { address: phones.operator, kind: 'blind', recipient: 'operator', last_error: waits, state: 'cancelled' },
     { address: phones.held, ...checked, last_error: waits },
     {
       address: phones.claimed,
@@ -87,6 +91,10 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
     const common = { id: newId(), customer_id: id, step: 0, round: 0, recipient: 'ann', text: '' }
     await admin`insert into pages ${admin({ ...common, due_at: 0, created_at: 0, ...row })}`
   }
+  // An attempt failed before the fault covered it, and left its link.
+  await admin`
+    insert into phone_links (token_hash, customer_id, page_id)
+    select 'hash', customer_id, id from pages where kind = 'unconfirmed'`
 
   const database = await openDatabase({ address, logger, runtime })
   onTestFinished(() => database.close())
@@ -111,5 +119,22 @@ test('held and failed messages, and an UNCONFIRMED that a fault covered', async 
   expect(sent.toSorted()).toEqual([
     `${phones.operator} UNCONFIRMED`,
     ...[phones.held, phones.claimed, phones.retried].map((phone) => `${phone} WARNING`),
+  ])
+})
+
+test('gateways keep their status', async () => {
+  const { address, admin, drop } = await databaseOfRelease(131)
+  onTestFinished(drop)
+  await admin`
+    insert into gateway_states (fingerprint, failed_at, said, rejected_numbers, blocked_at, blocked_said)
+    values ('refusing', now(), 'No', '{1,2,3}', null, null), ('doubtful', now(), 'No', '{1,2}', null, null),
+      ('lost', null, null, '{}', now(), '30034')`
+  const database = await openDatabase({ address, logger, runtime })
+  onTestFinished(() => database.close())
+  const gateways = ['refusing', 'doubtful', 'lost'].map((name) => ({ name, kind: 'http', fingerprint: name }))
+  expect((await readGatewayEvidence(database.system, gateways)).map(gatewayStatus)).toMatchObject([
+    { status: 'refusing', cause: null },
+    { status: 'doubtful', cause: null },
+    { status: 'lost', cause: 'sender' },
   ])
 })
