@@ -12,6 +12,7 @@ import {
   holdClaimed,
 } from '../../store/notifications/outbox.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
+import { optOut } from './opt-outs.ts'
 import { logOutcome } from './record-attempt.ts'
 import type { Stop } from './stage.ts'
 import {
@@ -33,6 +34,7 @@ const stages: readonly Stage[] = [
   awaitsCheck,
   tooLate,
   disabled,
+  optedOutEarlier,
   overDailyLimit,
   beyondDrill,
 ]
@@ -74,6 +76,11 @@ function tooLate({ notification }: Candidate): Stop | null {
 
 function disabled({ facts: { disabled_reason } }: Candidate): Stop | null {
   return disabled_reason === null ? null : fail(`it is disabled: ${disabled_reason}`)
+}
+
+function optedOutEarlier({ notification: { address }, facts: { opted_out_at } }: Candidate): Stop | null {
+  if (opted_out_at === null) return null
+  return { ...fail('the number has opted out of SMS'), also: (tx) => optOut(tx, address, opted_out_at) }
 }
 
 function overDailyLimit({ notification: { channel }, facts }: Candidate): Stop | null {

@@ -14,7 +14,7 @@ import { endTest, saveTestLink, type TestRow } from '../../store/notifications/t
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import { recordFailure } from './destination-health.ts'
 import { recordAttempts } from './gateway-health.ts'
-import { gatewaysForTest } from './opt-outs.ts'
+import { gatewaysForTest, optIn } from './opt-outs.ts'
 import { makeLink, urlForPhones } from './phone-link.ts'
 
 export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
@@ -44,6 +44,7 @@ export async function sendTest(
     ...test,
     is: customer === null ? 'operators_test' : 'test',
   })
+  if (sent.outcome === 'accepted' && test.channel === 'sms') await optIn(database.system, test.address)
   if (sent.outcome !== 'accepted') {
     logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
     // A test of one gateway says nothing about the number, and customers do not see the gateways' responses.

@@ -20,7 +20,7 @@ import { teamId } from '../../core/access/team.ts'
 import type { Country } from '../../core/notifications/sms/phone-numbers.ts'
 import type { StoredDestination } from '../../settings/stored.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { enableDestination } from '../../store/notifications/destinations.ts'
+import { enableDestination, reviewOptOut } from '../../store/notifications/destinations.ts'
 import { retireOperatorDestination } from '../../store/notifications/former-destinations.ts'
 import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import type { ManageContext, Tx } from '../actor.ts'
@@ -86,6 +86,8 @@ export async function enableChanged(
 ): Promise<void> {
   for (const { address, destination } of destinations) {
     if (before.some((known) => isDeepStrictEqual(known.destination, destination))) continue
+    // Entering a number again does not change its owner's wish.
+    if (destination.kind === 'sms' && (await reviewOptOut(sql, { customer_id, address }))) continue
     const state = await enableDestination(sql, { customer_id, address })
     if (state !== undefined) await closeWarningsOf(sql, 'destination', [state.id], 'destination_changed')
   }

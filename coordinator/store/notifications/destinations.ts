@@ -5,6 +5,7 @@ import { perDayMax } from '../../core/notifications/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import type { Tables } from '../tables.ts'
+import { hasOptedOut } from './opt-outs.ts'
 import type { ClaimedNotification } from './outbox.ts'
 
 /** `customer_id` is null for the operator's destinations. */
@@ -62,6 +63,13 @@ export async function enableDestination(sql: Sql, key: DestinationKey) {
   return state
 }
 
+/** False unless the number has opted out. Its warning has closed if it was removed meanwhile. */
+export async function reviewOptOut(sql: Sql, key: DestinationKey): Promise<boolean> {
+  const { count } = await sql`
+    update destination_states set review_at = now() where ${isState(sql, key)} and ${hasOptedOut(sql)}`
+  return count > 0
+}
+
 export type DestinationProblem = Pick<Tables['destination_states'], 'disabled_reason' | 'failing_reason'>
 
 /** The operator's destinations that are disabled or failing, by address. */
@@ -82,6 +90,8 @@ export type SendingFacts = {
   /** The destination was alerted in an earlier step or round. */
   escalated: boolean
   disabled_reason: string | null
+  /** The gateway at which the number has opted out, perhaps before this owner had it. */
+  opted_out_at: string | null
   /** Counted for this channel, and only if it has a daily limit. */
   accepted_today: number
   /** The SMS gateways that have failed to deliver to this destination within a day, oldest failure first. */
@@ -146,6 +156,8 @@ export async function readSendingFacts(
         as has_one_customer,
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
+      (select opted_out_at_gateway from destination_states
+        where address = ${address} and ${hasOptedOut(sql)} limit 1) as opted_out_at,
       ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by,
       ${identifiers} as identifiers, now() as now_ms`
   return facts as SendingFacts

@@ -18,9 +18,11 @@ export async function disableNumber(sql: Sql, { address, gateway, reason, isOper
     where d.disabled_reason is null`
 }
 
+export const hasOptedOut = (sql: Sql) => sql`disabled_reason is not null and opted_out_at_gateway is not null`
+
 /** One for each owner of the number. Empty unless it has opted out. */
 export const listOptOuts = (sql: Sql, address: string) =>
   sql<{ customer_id: string | null; gateway: string }[]>`
     select customer_id, opted_out_at_gateway as gateway from destination_states
-    where address = ${address} and disabled_reason is not null and opted_out_at_gateway is not null
+    where address = ${address} and ${hasOptedOut(sql)}
     order by customer_id`

@@ -81,3 +81,33 @@ test('"yes" from a number that has not opted out is answered like any other word
   await reply(phone.address, 'Yes')
   expect(sent.at(-1)?.Body).toContain('not understood')
 })
+
+test('a number that is removed and entered again stays opted out, and is warned of again', async () => {
+  const phone = sms()
+  const { monitor } = await contact(phone, teams)
+  await reply(phone.address, 'STOP')
+  for (const methods of [[teams], [phone, teams]]) {
+    await api.operator('PATCH', `/v1/contacts/${monitor.contactId}`, { methods })
+    await retry(1)
+  }
+  const { methods } = (await api.operator('GET', `/v1/contacts/${monitor.contactId}`)).body
+  expect(JSON.stringify(methods)).toContain('opted out')
+  expect(
+    await api.admin`select from findings where closed_at is null and opened_at is not null`,
+  ).toHaveLength(1)
+  await monitor.goDown()
+  await sendAll()
+  expect([sent, spare.rings]).toEqual([[], []])
+})
+
+test('STOP holds for a customer that gets the number later, until a test of either is accepted', async () => {
+  const phone = sms()
+  const first = await contact(phone)
+  await reply(phone.address, 'STOP')
+  const second = await outage(phone, teams)
+  expect([sent, spare.rings, warnings().length]).toEqual([[], [], 1])
+  await second.sendTest()
+  await retry(1)
+  expect([(await first.method()).notice, (await second.method()).notice]).toEqual([null, null])
+  expect(sent.at(-1)?.Body).toMatch(/^DOWN/)
+})
