@@ -115,6 +115,15 @@ test.each([
   'Authentication failed',
   'Invalid username or password',
   'Insufficient credits',
+  'Message not sent',
+  'false',
+  '"Invalid API key"',
+  '{"status":false}',
+  '{"message":"Insufficient balance"}',
+  '{"type":"error"}',
+  '{"response_code":"FAILED"}',
+  '<h1>Forbidden</h1>',
+  '<br />\n<b>Fatal error</b>: Uncaught PDOException',
 ])('the generic gateway does not take 200 %s for success', async (body) => {
   expect(await sendSms('http', 200, body)).toMatchObject({ attempts: [{ outcome: 'refused' }] })
 })
@@ -123,6 +132,10 @@ test.each([
   '',
   'OK: 1, credits left: 90',
   '1 sent, 0 failed',
+  '"OK"',
+  '{"status":0,"notes":[{"type":"invalid_sender_replaced"}]}',
+  '{"status":"queued","sent":false,"message":"DOWN Mail: login failed"}',
+  '<br />\n<b>Warning</b>: Undefined variable<br />OK',
   '{"status":"queued","error_code":null,"errors":[],"failed":0}',
   '{"code":200,"data":{"messages":[{"status":"SUCCESS","body":"failed: invalid password"}]}}',
   '{"code":1701,"error":"0"}',

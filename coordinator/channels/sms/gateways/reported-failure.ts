@@ -9,18 +9,20 @@ import { parsed } from '../../http/verdict.ts'
 
 type Field = [name: string, value: string]
 
-const failureWords = 'err(or)?|fail(ed|ure)?|rejected|denied|invalid|unauthori[sz]ed|insufficient|nok|ko'
+const subjects = 'auth\\w*|login|access|sending|message|sms'
+const failureWords =
+  'err(or)?|fail(ed|ure)?|rejected|denied|invalid|unauthori[sz]ed|insufficient|nok|ko|false|not (enough|sent)'
 /** Not a count, as in `failed: 0`. */
-const failure = new RegExp(
-  `^\\s*((auth\\w*|login|access|sending) )?(${failureWords}|not enough)(?![a-z]|\\W*0+\\b)`,
-  'i',
-)
+const failure = new RegExp(`^\\s*((${subjects}) )?(${failureWords})(?![a-z]|\\W*0+\\b)`, 'i')
+
+/** A bare heading, or a PHP script that has died. */
+const errorPage = /^\s*<h1[\s>]|<b>(Fatal|Parse) error<\/b>/i
 
 function isFailure([name, value]: Field): boolean {
   if (/^(success|ok|accepted)$/i.test(name)) return /^(false|0)$/i.test(value)
   if (/^err(or)?[_-]?code$/i.test(name)) return isError(value) && !/^2\d\d$/.test(value)
   if (/^(status[_-]?)?code$|^status$/i.test(name) && /^[45]\d\d$/.test(value)) return true
-  return /^(status|result|state)$/i.test(name) && failure.test(value)
+  return /^(status|result|state|response[_-]?code)$/i.test(name) && failure.test(value)
 }
 
 /** A provider may report on each message, in a list at some depth. */
@@ -40,8 +42,13 @@ const fieldsIn = (text: string): Field[] =>
 export function reportsFailure(answer: Answer): boolean {
   if (hasErrorInBody(answer)) return true
   const json = parsed(Type.Unknown(), answer)
-  if (json !== undefined) return membersOf(json).some(isFailure)
-  const beginning = answer.body.slice(0, 2000)
+  if (typeof json === 'object') {
+    // Deeper down, these two may be about anything.
+    const isSummary = ([name, value]: Field) => /^(message|type)$/i.test(name) && failure.test(value)
+    return membersOf(json).some(isFailure) || membersOf(json, 1).some(isSummary)
+  }
+  const beginning = String(json ?? answer.body).slice(0, 2000)
+  if (errorPage.test(beginning)) return true
   const error = /<error\b[^>]*>([^<]*)</i.exec(beginning)?.[1]?.trim()
   return failure.test(beginning) || isError(error) || fieldsIn(beginning).some(isFailure)
 }
