@@ -1,3 +1,4 @@
+import { massOutageHoldMs } from '../../core/alerting/mass-outage-hold.ts'
 import type { Alert, Level } from '../../core/notifications/alert.ts'
 import { cutTo } from '../../core/text/tidy.ts'
 import type { OutgoingMessage } from '../channel.ts'
@@ -21,6 +22,8 @@ const endings: readonly Alert['type'][] = [
 
 /** PagerDuty merges events with the same key, so a repeat or a later step opens no second alert. */
 function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
+  if (alert.type === 'fleet') return `mailscout-mass-outage-${alert.until_ms - massOutageHoldMs}`
+  if (alert.type === 'fleet_over') return `mailscout-mass-outage-${alert.since_ms}`
   if ('finding_id' in alert) return alert.finding_id
   if ('fault_id' in alert) return alert.fault_id
   if ('warning_id' in alert) return alert.warning_id
