@@ -71,7 +71,7 @@ export const Warning = Type.Object({
       'tell for a week. Null while it is open',
     null,
   ),
-  muted: field(Truth, 'Whether it is muted. Nothing is sent for a muted warning', false),
+  muted: field(Truth, 'Whether it is muted. Then only its end is sent, to webhooks and PagerDuty', false),
   muted_at: field(orNull(Time), 'When it was muted; null if it is not', null),
   muted_by: field(orNull(Text), 'Who muted it; null if it is not muted', null),
   escalating: field(Truth, 'Whether more steps of the policy will follow unless it is acknowledged', false),

@@ -1,6 +1,7 @@
 /** The one sender of warnings: their opening, unless the alerting engine escalates them, and their end. */
 import { minuteMs } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { isSystem } from '../../core/notifications/channels.ts'
 import { alertOf, type NamedSubject } from '../../core/warnings/alerts.ts'
 import type { Situation } from '../../core/warnings/evidence.ts'
 import { kindOf, ownKindOf } from '../../core/warnings/kinds.ts'
@@ -46,9 +47,9 @@ export async function sendWarning(tx: Transaction, subject: Subject, warning: Wa
   if (due.action === 'wait') return { wait_ms: due.until_ms }
   const opens = due.action === 'send_opening'
   if (!opens && (await audience.holdsEnd?.())) return { wait_ms: now_ms + heldEndRecheckMs }
-  // The end of a muted warning goes to nobody, and still counts as sent.
-  const isSkipped = due.action === 'skip_clearing'
-  const recipients = isSkipped ? [] : await (opens ? audience.toWarn() : warnedOf(tx, warning))
+  const all = await (opens ? audience.toWarn() : warnedOf(tx, warning))
+  // A program would keep its alert or ticket open without the end of a muted warning.
+  const recipients = due.action === 'skip_clearing' ? all.filter(({ channel }) => isSystem(channel)) : all
   if (opens && recipients.length === 0 && audience.asked !== 'once') return {}
   if (!kindOf(warning.kind).isSummarized) await write(tx, subject, warning, recipients)
   else if (opens) await gather(tx, subject, warning, recipients)

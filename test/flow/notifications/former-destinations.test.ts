@@ -277,6 +277,16 @@ describe('the end of a warning', () => {
     expect(await secretsLeft()).toBe(0)
   })
 
+  test('goes to programs, and no person, after it was muted', async () => {
+    const { monitor, see, findings } = await watchService(api)
+    await setMethods(monitor, [...programs(), providers.methods.slack])
+    await see(withQuota(81))
+    expect(await sentAfter()).toHaveLength(3)
+    await must('POST', `findings/${(await findings())[0]?.id}/mute`, {})
+    await see(server)
+    expect(await sentAfter()).toEqual(cleared)
+  })
+
   test('is sent when its customer is deleted, even during maintenance', async () => {
     const { monitor } = await duringWarning()
     const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000))
