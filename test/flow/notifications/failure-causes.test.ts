@@ -120,6 +120,8 @@ test.each([
   '"Invalid API key"',
   '{"status":false}',
   '{"message":"Insufficient balance"}',
+  'No credit',
+  '-1',
   '{"type":"error"}',
   '{"response_code":"FAILED"}',
   '<h1>Forbidden</h1>',

@@ -11,7 +11,8 @@ type Field = [name: string, value: string]
 
 const subjects = 'auth\\w*|login|access|sending|message|sms'
 const failureWords =
-  'err(or)?|fail(ed|ure)?|rejected|denied|invalid|unauthori[sz]ed|insufficient|nok|ko|false|not (enough|sent)'
+  'err(or)?|fail(ed|ure)?|rejected|denied|invalid|unauthori[sz]ed|insufficient|nok|ko|false|' +
+  'not (enough|sent)|no (credits?|balance|funds)'
 /** Not a count, as in `failed: 0`. */
 const failure = new RegExp(`^\\s*((${subjects}) )?(${failureWords})(?![a-z]|\\W*0+\\b)`, 'i')
 
@@ -48,7 +49,8 @@ export function reportsFailure(answer: Answer): boolean {
     return membersOf(json).some(isFailure) || membersOf(json, 1).some(isSummary)
   }
   const beginning = String(json ?? answer.body).slice(0, 2000)
-  if (errorPage.test(beginning)) return true
+  // Many providers return the message's number, or a negative code.
+  if (errorPage.test(beginning) || /^\s*-\d+\s*$/.test(beginning)) return true
   const error = /<error\b[^>]*>([^<]*)</i.exec(beginning)?.[1]?.trim()
   return failure.test(beginning) || isError(error) || fieldsIn(beginning).some(isFailure)
 }
