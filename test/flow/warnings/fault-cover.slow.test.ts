@@ -57,6 +57,10 @@ test('a muted fault covers nothing, and sends no end', async () => {
   const { story, alerts, shared, ...causes } = await begin()
   causes.begin('link')
   expect(await alerts(8)).toEqual([fault])
+  const [incident] = await story.admin`select id from incidents`
+  expect((await story.ask('GET', `incidents/${incident?.id}/account`)).text).toContain(
+    'a fault in the monitoring',
+  )
   await story.ask('POST', `findings/${(await shared()).id}/mute`, {})
   expect(await alerts(2)).toEqual([blind])
   causes.end()

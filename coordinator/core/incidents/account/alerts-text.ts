@@ -99,6 +99,7 @@ const holdTexts: Record<Hold, { reason: string; whenSent?: string }> = {
   },
   page_suppressed_by_flapping: { reason: 'the alert about an earlier outage still applied' },
   no_policy: { reason: 'the monitor has no escalation policy' },
+  explained_by_fault: { reason: 'a fault in the monitoring explains it, and the operator gets that' },
   nobody_to_page: { reason: 'no contact could be reached' },
 }
 
@@ -111,7 +112,7 @@ export function alertSentences(facts: AccountFacts, clock: Clock): string[] {
   const team =
     team_alerted_ms === null ? [] : [`The operator’s team was alerted at ${clock.at(team_alerted_ms)}.`]
   if (told.length + team.length === 0) {
-    const [hold] = holds
+    const hold = holds.find(({ type }) => type !== 'explained_by_fault' || facts.kind === 'unconfirmed')
     const nobody = facts.kind === 'unconfirmed' ? 'No contact' : 'Nobody'
     const because = hold === undefined ? '' : `, because ${holdTexts[hold.type].reason}`
     return [`${nobody} ${ending === null ? 'has been' : 'was'} alerted${because}.`]

@@ -38,6 +38,7 @@ export const holds = [
   'page_suppressed_by_flapping',
   'no_policy',
   'nobody_to_page',
+  'explained_by_fault',
 ] as const
 export type Hold = (typeof holds)[number]
 
