@@ -32,4 +32,15 @@ export const faultCoverMutants: Mutant[] = [
     why: 'The operator has been told about the monitors that a fault covers.',
     caughtBy: unexplained,
   },
+  {
+    name: 'acknowledgement-outlives-its-cause',
+    file: 'coordinator/store/incidents/unconfirmed.ts',
+    find: 'if (seen !== null) await withdrawAsOperator',
+    replace: 'if (seen === undefined) await withdrawAsOperator',
+    why: 'An acknowledged fault must not delay the alert about a server that dies later.',
+    caughtBy: {
+      file: 'test/flow/alerting/acknowledged-cause.slow.test.ts',
+      test: 'after acknowledging a fault, a dead server is alerted at the usual time',
+    },
+  },
 ]
