@@ -1,11 +1,14 @@
 /** The accounts that all customers' messages share, and what to do when one fails. */
 import type { AccountCause } from './blame.ts'
 
-/** They stand where an SMS gateway has the fingerprint of its settings. Each ntfy server has its own. */
-export const accountKeys = { email: '(email)', voice: '(voice)', ntfy: '(ntfy) ' } as const
+/**
+ * They stand where an SMS gateway has the fingerprint of its settings. Each ntfy server has its own. `sms` is
+ * for the lack of any gateway.
+ */
+export const accountKeys = { sms: '(sms)', email: '(email)', voice: '(voice)', ntfy: '(ntfy) ' } as const
 export const publicNtfyKey = `${accountKeys.ntfy}ntfy.sh`
 
-export type AccountChannel = 'sms' | keyof typeof accountKeys
+export type AccountChannel = keyof typeof accountKeys
 
 const usualRemedies: Record<AccountCause, string> = {
   missing: 'Set it up under Settings',
@@ -18,6 +21,7 @@ const usualRemedies: Record<AccountCause, string> = {
 }
 
 const ownRemedies: { [C in AccountChannel]?: Partial<typeof usualRemedies> } = {
+  sms: { missing: 'Add one under Settings > SMS gateways' },
   email: {
     limit: 'Raise its sending limit, or use an account that sends no test messages',
     account: 'Check whether the provider has blocked it, and whether it may relay',

@@ -53,10 +53,10 @@ export const readGateways = (sql: Sql, settings: Pick<Outlets, 'gateways'>): Pro
   readGatewayEvidence(sql, knownGateways(settings.gateways))
 
 /**
- * The accounts of the channels other than SMS. An ntfy server, or an account that is not set up, may never be
+ * The accounts other than the SMS gateways. An ntfy server, or an account that is not set up, may never be
  * tried again, so it is left out a day after its last failure.
  */
-export async function readAccounts(sql: Sql, { smtp, voice }: Outlets): Promise<AccountEvidence[]> {
+export async function readAccounts(sql: Sql, { smtp, voice, gateways }: Outlets): Promise<AccountEvidence[]> {
   const failed = await listFailedWithinDay(sql)
   const known = failed
     .filter((key) => key.startsWith(accountKeys.ntfy))
@@ -64,6 +64,8 @@ export async function readAccounts(sql: Sql, { smtp, voice }: Outlets): Promise<
       const name = fingerprint === publicNtfyKey ? 'ntfy.sh' : 'A self-hosted ntfy server'
       return { name, kind: 'ntfy', fingerprint }
     })
+  if (gateways.every(isConsole) && failed.includes(accountKeys.sms))
+    known.push({ name: 'SMS gateway', kind: 'sms', fingerprint: accountKeys.sms })
   if (smtp || failed.includes(accountKeys.email))
     known.push({ name: 'Account for alert e-mails', kind: 'email', fingerprint: accountKeys.email })
   if (voice || failed.includes(accountKeys.voice))
@@ -84,7 +86,10 @@ function triesOf({ attempts, gateways = [], carrier, outcome, cause, said }: Sen
     return [{ carrier: carrier ?? null, outcome: outcome === 'gone' ? 'refused' : outcome, cause, said }]
   const known = knownGateways(gateways)
   return attempts.map(({ gateway, outcome, cause, error = outcome }) => ({
-    carrier: known.find(({ name }) => name === gateway)?.fingerprint ?? null,
+    carrier:
+      cause === 'missing' && known.length === 0
+        ? accountKeys.sms
+        : (known.find(({ name }) => name === gateway)?.fingerprint ?? null),
     outcome,
     cause,
     said: error,

@@ -163,6 +163,15 @@ describe('SMS receipts', () => {
   })
 })
 
+test('an SMS without any gateway is a fault, until one is set up', async () => {
+  await accounts.configure({ sms_gateways: [{ kind: 'console' }] })
+  await outage(sms())
+  expect([await faults(), await countedFailures()]).toEqual([[containing(/SMS gateway.*Add one/s)], 0])
+  await accounts.configure({ sms_gateways: accounts.gateways.slice(0, 1) })
+  await retry(1)
+  expect(await faults()).toHaveLength(2)
+})
+
 test('a rejection without a reason does not replace the known one, or its remedy', async () => {
   twilioRejects(20003, 401)
   await outage(sms())

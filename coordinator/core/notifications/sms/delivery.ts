@@ -42,7 +42,7 @@ export type GatewayEvidence = GatewayName & {
 
 export type Block = Pick<GatewayFailures, 'at_ms' | 'said' | 'cause'>
 
-export type AccountEvidence = GatewayEvidence & { kind: Exclude<AccountChannel, 'sms'> }
+export type AccountEvidence = GatewayEvidence & { kind: AccountChannel }
 
 const proofs = ['test', 'answer', 'receipt'] as const
 type Proof = (typeof proofs)[number]

@@ -103,7 +103,7 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
   },
   alert_account: {
     means: `The account for alert e-mails or for calls [fails](notifications.md#whose-failure-it-is), or an
-      ntfy server takes no more messages from Mailscout.`,
+      ntfy server takes no more messages from Mailscout. It also opens if an SMS was due without a gateway.`,
     todo: 'Follow the remedy that the fault names, and send a test message on that channel.',
   },
   background_work: {

@@ -18,9 +18,8 @@ const lossText = (messages: string, cause: AccountCause | null): string =>
     ? `Carriers block its ${messages}`
     : `Its ${messages} do not arrive`
 
-function sightingOf(account: GatewayEvidence, channel: AccountChannel): Sighting[] {
+function sightingOf(account: GatewayEvidence, channel: AccountChannel, name = account.name): Sighting[] {
   const key = account.name
-  const name = channel === 'sms' ? `Gateway ${key}` : key
   const state = gatewayStatus(account)
   if (state.status === 'proven' || state.status === 'accepting') return []
   const fails = (state.status === 'refusing' || state.status === 'lost') && state.affects_alerts
@@ -44,7 +43,8 @@ function sightingOf(account: GatewayEvidence, channel: AccountChannel): Sighting
 export const smsGatewayFailing = fault<InstallationEvidence>({
   title: 'SMS gateway failing',
   advice: 'Check its login, credit and sender under Settings > SMS gateways, and send a test SMS there.',
-  find: ({ sms_gateways }) => sms_gateways.flatMap((gateway) => sightingOf(gateway, 'sms')),
+  find: ({ sms_gateways }) =>
+    sms_gateways.flatMap((gateway) => sightingOf(gateway, 'sms', `Gateway ${gateway.name}`)),
 })
 
 export const alertAccountFailing = fault<InstallationEvidence>({
