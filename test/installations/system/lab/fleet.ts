@@ -62,7 +62,7 @@ export async function startFleet(
     target: object,
     more: object = {},
   ): Promise<Watched> {
-    const phone = `+6140002000${++phones}`
+    const phone = `+6140002${String(++phones).padStart(4, '0')}`
     const contact_id = await make('contacts', { name, methods: [{ kind: 'sms', address: phone }] })
     await testSms(api, { contact_id })
     const steps = [{ after_s: 0, contact_ids: [contact_id] }]
