@@ -113,7 +113,8 @@ export class Model {
       for (const { id, owner, places } of this.#history.people) {
         const { at: editedMs, value } = versionAt(places, endMs)
         const texts = value.filter(({ channel }) => channel !== 'voice')
-        const written = texts.length > 0 ? texts : value
+        // A low daily limit on calls may have been used up by the alerts.
+        const written = texts.length > 0 || this.#history.callsMax < 100 ? texts : value
         // Somebody who goes off duty before their channel works again is not owed the report.
         const staysDue = this.#minutes
           .filter((at) => at > outage.to - minuteMs && at < outage.to + 2 * healedMs)
@@ -156,7 +157,8 @@ export class Model {
     const { monitors, outages } = this.#history
     for (const [address, messages] of this.#said) {
       if (address.includes('voice')) {
-        if (messages.some((one) => one.level !== 'alert' && one.alert.type !== 'past'))
+        const isReport = ({ alert }: Said) => (alert.type === 'summary' ? alert.of : alert.type) === 'past'
+        if (messages.some((one) => one.level !== 'alert' && !isReport(one)))
           yield `${address} was called without need`
         continue
       }
