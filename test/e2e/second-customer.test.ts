@@ -61,7 +61,7 @@ test.skipIf(chromiumPath === undefined)('no role reaches a later customer withou
   expect(await customersOfPeople()).toContainEqual(['Vera', acme.id])
   await fill('Customer name', 'Globex')
   await press('Add customer')
-  await main.getByRole('heading', { name: 'Globex' }).waitFor()
+  await main.getByRole('heading', { name: 'Globex', exact: true }).waitFor()
 
   await page.goto(`${base}/#/people`)
   await main.getByText('Who else sees all customers', { exact: true }).click()
