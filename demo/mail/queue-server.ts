@@ -48,6 +48,7 @@ export class QueueServer {
   readonly #queue = new Map<string, QueuedMail>()
   readonly #server: SMTPServer
   #isStopped = false
+  #retries = Promise.resolve()
 
   constructor(options: QueueServerOptions) {
     this.#options = options
@@ -129,10 +130,15 @@ export class QueueServer {
       await next.sendMail({ envelope: { from: mail.from, to: mail.to }, raw: mail.text })
     } catch (error) {
       mail.error = reasonOf(error, nextPort)
-      return void setTimeout(() => void this.#deliver(mail), retryMs).unref()
+      return void setTimeout(() => this.#retry(mail), retryMs).unref()
     }
     onDelivered?.(mail)
     await this.#remove(mail.id)
+  }
+
+  /** One at a time, because a whole backlog at once would delay the other domains' mail on a slow machine. */
+  #retry(mail: QueuedMail): void {
+    this.#retries = this.#retries.then(() => this.#deliver(mail))
   }
 
   /** A file that cannot be removed is only delivered once more, after the next start. */
