@@ -7,6 +7,7 @@ import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
 import type { ReadIncident } from './incidents.ts'
+import { hasCustomerAcknowledged } from './unconfirmed.ts'
 
 export type Background = {
   domain: string | null
@@ -24,9 +25,7 @@ export async function readBackground(sql: Sql, { customer_id, id }: ReadIncident
       select coalesce(i.domain,
           case when m.target_generation = 1 or i.resolved_at is null then ${namedDomain(sql)} end) as domain,
         i.witnessed_at is not null as is_witnessed, clock_timestamp() as now_ms,
-        case when i.acknowledged_at is null or exists (
-          select from escalations
-          where subject_id = i.id and owner_id = i.customer_id and acknowledged_at is not null)
+        case when i.acknowledged_at is null or ${hasCustomerAcknowledged(sql)}
           then i.put_off_at end as put_off_ms,
         array(select owner_id::text from escalations where subject_id = i.id and acknowledged_by_unnamed_key)
           as unnamed

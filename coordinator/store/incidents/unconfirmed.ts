@@ -85,11 +85,14 @@ export async function acknowledgeAsOperator(
   return count > 0
 }
 
+/** For the incident `i`, whose `acknowledged_at` may be the operator's instead. */
+export const hasCustomerAcknowledged = (sql: Sql): Part => sql`exists (
+  select from escalations e
+  where e.subject_id = i.id and e.owner_id = i.customer_id and e.acknowledged_at is not null)`
+
 /** Takes back the operator's acknowledgement of the incidents `i`. The customer's own stays. */
 export async function withdrawAsOperator(sql: Sql, where: Part): Promise<void> {
-  const isCustomers = sql`exists (
-    select from escalations e
-    where e.subject_id = i.id and e.owner_id = i.customer_id and e.acknowledged_at is not null)`
+  const isCustomers = hasCustomerAcknowledged(sql)
   await sql`
     update incidents i set put_off_at = null,
       acknowledged_at = case when ${isCustomers} then acknowledged_at end,
