@@ -78,9 +78,9 @@ function disabled({ facts: { disabled_reason } }: Candidate): Stop | null {
   return disabled_reason === null ? null : fail(`it is disabled: ${disabled_reason}`)
 }
 
-function optedOutEarlier({ notification: { address }, facts: { opted_out_at } }: Candidate): Stop | null {
-  if (opted_out_at === null) return null
-  return { ...fail('the number has opted out of SMS'), also: (tx) => optOut(tx, address, opted_out_at) }
+function optedOutEarlier({ notification: { address }, facts: { opt_out_gateway } }: Candidate): Stop | null {
+  if (opt_out_gateway === null) return null
+  return { ...fail('the number has opted out of SMS'), also: (tx) => optOut(tx, address, opt_out_gateway) }
 }
 
 function overDailyLimit({ notification: { channel }, facts }: Candidate): Stop | null {

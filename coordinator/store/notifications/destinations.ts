@@ -91,7 +91,7 @@ export type SendingFacts = {
   escalated: boolean
   disabled_reason: string | null
   /** The gateway at which the number has opted out, perhaps before this owner had it. */
-  opted_out_at: string | null
+  opt_out_gateway: string | null
   /** Counted for this channel, and only if it has a daily limit. */
   accepted_today: number
   /** The SMS gateways that have failed to deliver to this destination within a day, oldest failure first. */
@@ -157,7 +157,7 @@ export async function readSendingFacts(
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
       (select opted_out_at_gateway from destination_states
-        where address = ${address} and ${hasOptedOut(sql)} limit 1) as opted_out_at,
+        where address = ${address} and ${hasOptedOut(sql)} limit 1) as opt_out_gateway,
       ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by,
       ${identifiers} as identifiers, now() as now_ms`
   return facts as SendingFacts
