@@ -593,6 +593,22 @@ create table failed_items (
 );
 grant select, insert, update, delete on failed_items to mailscout_app;
 
+create table failure_runs (
+  customer_id uuid not null,
+  monitor_id uuid not null,
+  last_good_at timestamptz,
+  after_gap boolean not null,
+  since_at timestamptz not null,
+  last_fail_at timestamptz not null,
+  until_at timestamptz not null,
+  first_pass_at timestamptz,
+  primary key (customer_id, monitor_id, since_at),
+  foreign key (customer_id, monitor_id) references monitors(customer_id, id)
+);
+alter table failure_runs enable row level security, force row level security;
+create policy customer on failure_runs using (customer_matches(customer_id));
+grant select, insert, update, delete on failure_runs to mailscout_app;
+
 create table finding_reviews (
   customer_id uuid not null,
   monitor_id uuid not null,

@@ -383,6 +383,16 @@ export type Tables = {
     retry_at: number
     expires_at: number
   }
+  failure_runs: {
+    customer_id: string
+    monitor_id: string
+    last_good_at: number | null
+    after_gap: boolean
+    since_at: number
+    last_fail_at: number
+    until_at: number
+    first_pass_at: number | null
+  }
   finding_reviews: {
     customer_id: string
     monitor_id: string

@@ -50,6 +50,8 @@ export const showAvailability = (
   availability_min: found.min,
   availability_max: found.max,
   outages: found.outages,
+  brief_failures: found.brief_failures,
+  brief_s: found.brief_ms / 1000,
   observed_s: found.observed_ms / 1000,
   pending_s: found.pending_ms / 1000,
   maintenance_s: found.maintenance_ms / 1000,

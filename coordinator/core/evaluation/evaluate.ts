@@ -19,6 +19,7 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
+import { followFailureRuns, type RunChanges, withRunStart } from './failure-runs.ts'
 import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
@@ -57,6 +58,7 @@ export const isSteadilyUp = ({
   blocked,
   unusable,
   stalled,
+  failing,
 }: MonitorState): boolean =>
   decision === 'up' &&
   suspicion === null &&
@@ -65,6 +67,7 @@ export const isSteadilyUp = ({
   late === null &&
   unusable === undefined &&
   stalled === undefined &&
+  failing === undefined &&
   Object.keys(blocked).length === 0
 
 /** One evaluation step can trigger another (down → the incident's first step). This bounds the loop. */
@@ -76,7 +79,7 @@ export function evaluateMonitor(
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
-): Evaluation & { awaiting_proof: string[] } {
+): Evaluation & { awaiting_proof: string[]; runs?: Omit<RunChanges, 'state'> } {
   const state = afterClockSetBack(stored, nowMs)
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const { moment, real, blocked, effects } = readMoment(state, rules, evidence, nowMs)
@@ -89,15 +92,16 @@ export function evaluateMonitor(
     }),
     first,
   )
+  const { state: followed, ...runs } = followFailureRuns(state, evaluation.state, moment)
   const all = {
     ...evaluation,
-    state: withStalledProbes(withAbsences({ ...evaluation.state, blocked }, moment), moment),
-    effects: [...evaluation.effects, ...effects],
+    state: withStalledProbes(withAbsences({ ...followed, blocked }, moment), moment),
+    effects: [...withRunStart(evaluation.effects, followed), ...effects],
   }
   const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
     tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
   )
-  return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
+  return { ...withLoginRetries(all, real, nowMs), awaiting_proof, runs }
 }
 
 /** Gives each test its verdict. That also shows which locations the target rejects. */

@@ -1,6 +1,7 @@
 /** The inputs and outputs of an evaluation, as plain data. Times are UTC ms. */
 import type { MxAnswer, Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
+import type { FailureRun } from './failure-runs.ts'
 import type { Vote } from './quorum.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 
@@ -147,6 +148,17 @@ export type MonitorState = {
   late: DelayedResults | null
   /** The root key was replaced by this one, and no test has passed since. */
   awaited_root_key?: AwaitedRootKey
+  /** The run of failures that is not over or not decided, and the end of those that are (failure-runs.ts). */
+  failing?: FollowedRun
+  failures_noted_ms?: number
+}
+
+/** `test_id`: of its first failure. `counts`: it lowers uptime. */
+export type FollowedRun = FailureRun & {
+  test_id: string
+  probe_ids: string[]
+  counts: boolean
+  is_stored: boolean
 }
 
 export type AwaitedRootKey = { key: string; since_ms: number }
@@ -231,6 +243,8 @@ export type EvaluationEffect =
       incident_kind: 'down' | 'unconfirmed'
       since_ms: number
       last_good_ms: number | null
+      /** Set if the outage began before an earlier incident was closed. */
+      first_fail_ms?: number
       /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
       witnessed: boolean
       votes: VoteView[]
@@ -246,6 +260,7 @@ export type EvaluationEffect =
       kind: 'confirm_incident'
       since_ms: number
       last_good_ms: number | null
+      first_fail_ms?: number
       votes: VoteView[]
       quorum?: QuorumRecord
     }

@@ -1,18 +1,17 @@
 /**
- * Computes uptime as a range, because an outage's start and end are ranges (outage.ts). Maintenance and time
- * of unknown status (pending, unconfirmed or untested) are excluded and reported separately.
+ * Computes uptime as a range, because an outage's start and end are ranges (outage.ts). Failures without a
+ * quorum lower only its lower end. Maintenance and time of unknown status (pending, unconfirmed or untested)
+ * are excluded and reported separately.
  */
+import { type FailureRun, gapsAround } from '../evaluation/failure-runs.ts'
 import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
-import { longestSpan, type OutageBounds, type OutageTimes, outageBounds, shortestSpan } from './outage.ts'
+import { type Downtime, downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
+import { longestSpan, outageBounds } from './outage.ts'
 
-export type Incident = OutageTimes & {
-  kind: 'down' | 'unconfirmed'
-  opened_ms: number
-  /** For an unconfirmed incident (core/evaluation/every-test-failed.ts). */
-  every_test_failed: boolean
-}
+/** `down`: the parts of it that count in `down_max_ms`. */
+export type CountedDowntime<Known extends Incident = Incident> = Downtime<Known> & { down: Span[] }
 
-export type Availability = {
+export type Availability<Known extends Incident = Incident> = {
   /** Share of the observed time, 0 to 1; null where nothing was observed. */
   min: number | null
   max: number | null
@@ -26,13 +25,16 @@ export type Availability = {
   paused_ms: number
   unconfirmed_ms: number
   unobserved_ms: number
-  /** The part of `unconfirmed_ms` in which every test failed. It must not be presented as uptime. */
+  /** The part of `down_max_ms` that no quorum confirmed. */
   unconfirmed_failing_ms: number
   down_min_ms: number
   down_max_ms: number
   outages: number
-  /** Each of them at its longest, with the parts of it that count in `down_max_ms`. */
-  counted: (Span & { down: Span[] })[]
+  /** How often tests failed without an incident, and the part of `down_max_ms` that this makes. */
+  brief_failures: number
+  brief_ms: number
+  /** Those that lie in the observed time. Their parts add up to `down_max_ms`. */
+  counted: CountedDowntime<Known>[]
 }
 
 export type Period = Span
@@ -41,16 +43,17 @@ export type Period = Span
  * `period` must not reach into the future. The lists of spans must be merged. An open incident
  * is down until the period ends.
  */
-export function availability(
+export function availability<Known extends Incident>(
   period: Period,
   watchedSinceMs: number | null,
-  incidents: readonly Incident[],
+  incidents: readonly Known[],
   maintenance: readonly Span[],
   pendingAgain: readonly Span[] = [],
   paused: readonly Span[] = [],
   untested: readonly Span[] = [],
   lost: readonly Span[] = [],
-): Availability {
+  failures: readonly FailureRun[] = [],
+): Availability<Known> {
   const everWatched = within(
     [{ start_ms: watchedSinceMs ?? Number.POSITIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }],
     period,
@@ -58,22 +61,31 @@ export function availability(
   const running = without([period], paused)
   const watched = without(without(everWatched, pendingAgain), paused)
   const outsideMaintenance = without(watched, maintenance)
-  const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
-  // Unconfirmed time that later turned out to be an outage counts as downtime.
-  const undecidedIn = (some: readonly Incident[]) =>
-    without(merged(some.flatMap(unconfirmedSpans)), merged([...outages.map(shortestSpan), ...lost]))
-  const undecided = undecidedIn(incidents)
-  const failing = undecidedIn(
-    incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
+  const downtimes = downtimesOf(incidents, failures, lost)
+  const all = (part: 'longest' | 'confirmed' | 'shortest') => merged(downtimes.flatMap((one) => one[part]))
+  const confirmed = all('confirmed')
+  const notConfirmed = without(all('longest'), confirmed)
+  // Unconfirmed time in which tests failed, or that later turned out to be an outage, counts as downtime.
+  const undecided = without(
+    merged(incidents.flatMap(unconfirmedSpans)),
+    merged([...all('shortest'), ...notConfirmed, ...lost]),
   )
   const decided = without(outsideMaintenance, undecided)
-  const observed = without(decided, unobservedSpans(untested, outages, lost))
-  const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
-    lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
+  const observed = without(decided, unobservedSpans(untested, downtimes, lost, failures))
   const observedMs = lengthMs(observed)
-  const downMinMs = downFor(shortestSpan)
-  const downMaxMs = downFor(longestSpan)
-  const counted = outages.map(longestSpan).filter((span) => overlaps(observed, span))
+  const observedIn = (spans: readonly Span[]) => spans.flatMap((span) => within(observed, span))
+  const counted = downtimes
+    .map((one) => ({ ...one, down: observedIn(one.longest) }))
+    .filter(({ down, times }) => down.length > 0 || overlaps(observed, longestSpan(outageBounds(times))))
+  const brief = counted.filter((one) => one.incidents.length === 0)
+  // The last failures of an incident may have been those of a probe that had broken.
+  const unsure = failures.filter(({ first_pass_ms, until_ms }) => (first_pass_ms ?? 0) > until_ms)
+  const doubted = [
+    ...notConfirmed,
+    ...unsure.map((run) => ({ start_ms: run.last_fail_ms, end_ms: run.until_ms })),
+  ]
+  const downMinMs = lengthMs(observedIn(without(all('shortest'), merged(doubted))))
+  const downMaxMs = lengthMs(counted.flatMap(({ down }) => down))
   return {
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
     max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
@@ -83,23 +95,36 @@ export function availability(
     maintenance_ms: lengthMs(watched) - lengthMs(outsideMaintenance),
     unconfirmed_ms: lengthMs(outsideMaintenance) - lengthMs(decided),
     unobserved_ms: lengthMs(decided) - observedMs,
-    unconfirmed_failing_ms: lengthMs(outsideMaintenance) - lengthMs(without(outsideMaintenance, failing)),
+    unconfirmed_failing_ms: lengthMs(observedIn(notConfirmed)),
     down_min_ms: downMinMs,
     down_max_ms: downMaxMs,
-    outages: counted.length,
-    counted: counted.map((span) => ({ ...span, down: within(observed, span) })),
+    outages: counted.length - brief.length,
+    brief_failures: brief.length,
+    brief_ms: lengthMs(brief.flatMap(({ down }) => down)),
+    counted,
   }
 }
 
 /**
  * Time between two failing tests of one outage counts as down, even if no test ran. Time whose results were
- * lost never does, because they may have been passes.
+ * lost never does, because they may have been passes. Nor does a gap after the last usable failure.
  */
-export const unobservedSpans = (
+export function unobservedSpans(
   untested: readonly Span[],
-  outages: readonly OutageBounds[],
+  downtimes: readonly Downtime[],
   lost: readonly Span[],
-): Span[] => merged([...without(untested, merged(outages.map(shortestSpan))), ...lost])
+  failures: readonly FailureRun[],
+): Span[] {
+  const gaps = failures.flatMap((run) =>
+    gapsAround(run).map((gap) => ({ ...gap, isAfter: gap.start_ms > run.since_ms })),
+  )
+  const failing = merged(downtimes.flatMap(({ shortest }) => shortest))
+  return merged([
+    ...without(merged([...untested, ...gaps]), failing),
+    ...gaps.filter(({ isAfter }) => isAfter),
+    ...lost,
+  ])
+}
 
 /** All the time that the incident may have covered. */
 export const possibleSpansOf = (incident: Incident): Span[] => [
@@ -109,11 +134,4 @@ export const possibleSpansOf = (incident: Incident): Span[] => [
 
 /** A single failing test has no certain duration, but is an outage if it falls in the observed time. */
 const overlaps = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
-  observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))
-
-/** When the status was unknown: from the first failing test, or the last result, until the votes decided. */
-export function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
-  if (kind === 'unconfirmed') return [{ start_ms: since_ms, end_ms: resolved_ms ?? Number.POSITIVE_INFINITY }]
-  // An unconfirmed incident that became an outage stays unconfirmed up to the first failing test.
-  return [{ start_ms: opened_ms, end_ms: since_ms }]
-}
+  start_ms === end_ms && observed.some((span) => span.start_ms <= start_ms && start_ms < span.end_ms)

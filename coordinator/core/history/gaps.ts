@@ -1,14 +1,10 @@
 /** The times in which a monitor was not simply up, each with one reason. */
 import { minuteMs } from '../../../common/durations.ts'
+import type { FailureRun } from '../evaluation/failure-runs.ts'
 import { merged, type Span, within, without } from '../time/spans.ts'
-import {
-  type Availability,
-  availability,
-  type Incident,
-  unconfirmedSpans,
-  unobservedSpans,
-} from './availability.ts'
-import { outageBounds, outageOf } from './outage.ts'
+import { type Availability, availability, unobservedSpans } from './availability.ts'
+import { downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
+import { outageOf } from './outage.ts'
 
 /** If several apply, the first is reported. */
 export const gapReasons = [
@@ -28,8 +24,6 @@ export type PastIncident = Incident & {
   monitor_id: string
   /** It may quote hosts, addresses and server responses. */
   cause: string
-  /** It ended without a recovery. */
-  closed?: boolean
   confirmed_ms: number | null
   /** The first acknowledgement, by the customer or the operator's team. */
   acknowledged_ms: number | null
@@ -45,12 +39,14 @@ export type Past<Known extends Incident = PastIncident> = {
   untested: readonly Span[]
   /** Its results were lost by restoring a backup. */
   lost?: readonly Span[]
+  /** When every usable test failed, oldest first. */
+  failures?: readonly FailureRun[]
   /** Before this, `untested` has only whole days. */
   exact_since_ms: number
 }
 
 /** The only computation of uptime, for the dashboard, reports and status pages. `past` covers `period`. */
-export const uptimeIn = (period: Span, past: Past): Availability =>
+export const uptimeIn = (period: Span, past: Past): Availability<PastIncident> =>
   availability(
     period,
     past.watched_since_ms,
@@ -60,6 +56,7 @@ export const uptimeIn = (period: Span, past: Past): Availability =>
     past.paused,
     past.untested,
     past.lost,
+    past.failures,
   )
 
 /** How long after a test was due its result may still arrive. */
@@ -92,8 +89,8 @@ export function gapsOf(
     end_ms: end_ms ?? period.end_ms,
   })
   const outages = past.incidents.filter(({ kind }) => kind === 'down')
-  const { lost = [] } = past
-  const unobserved = unobservedSpans(past.untested, outages.map(outageBounds), lost)
+  const { lost = [], failures = [] } = past
+  const unobserved = unobservedSpans(past.untested, downtimesOf(outages, failures, lost), lost, failures)
   const down = outages.map(outageOf).map(({ start_ms, end_ms }) => ({ ...until(end_ms), start_ms }))
   // Waiting for the next test and its result is not a gap.
   const waitMs = (monitor.period_s + monitor.timeout_s) * 1000

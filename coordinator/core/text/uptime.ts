@@ -18,8 +18,12 @@ export const lossPercent = (rate: number): string =>
 /** The lower end of a wider range would mostly measure the interval between tests. */
 const rangeMax = 0.05
 
-/** Whether the lower end of this range may be shown as the uptime. */
-export const isTelling = (min: number, max: number): boolean => max - min <= rangeMax
+/**
+ * Whether the lower end of this range may be shown as the uptime. `unconfirmed`: the share in which tests
+ * failed without a quorum. It widens the range, but not for lack of data.
+ */
+export const isTelling = (min: number, max: number, unconfirmed = 0): boolean =>
+  max - min - unconfirmed <= rangeMax
 
 /** Rounded up to the last unit that is shown, so that an outage never looks shorter than it was. */
 export function outageLength(lengthMs: number): string {
@@ -27,7 +31,7 @@ export function outageLength(lengthMs: number): string {
   return formatDuration(Math.max(1, Math.ceil(lengthMs / unitMs)) * unitMs)
 }
 
-/** `at most 11 min 3 s` */
+/** `at most 11 min 3 s`, or `11 min 3 s or longer` if no passed test bounds its start or its end. */
 export const outageDuration = (outage: {
   start_ms: number
   end_ms: number
@@ -35,5 +39,6 @@ export const outageDuration = (outage: {
   lost_ms?: number | undefined
 }): string => {
   const { start_ms, end_ms, is_upper_bound, lost_ms = 0 } = outage
-  return `${is_upper_bound ? 'at most ' : ''}${outageLength(end_ms - start_ms - lost_ms)}`
+  const length = outageLength(end_ms - start_ms - lost_ms)
+  return is_upper_bound ? `at most ${length}` : `${length} or longer`
 }

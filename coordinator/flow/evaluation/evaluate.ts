@@ -19,6 +19,7 @@ import { noteSigns, readOutages } from '../../store/early-tests/signs.ts'
 import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/evaluation/evaluation.ts'
 import { loadEvidence, type WithEvidence } from '../../store/evaluation/evidence.ts'
 import { reassignStalled } from '../../store/fleet/assignments.ts'
+import { saveFailureRuns } from '../../store/history/failure-runs.ts'
 import type { Transaction } from '../context.ts'
 import { followCauses } from '../incidents/follow-causes.ts'
 import { noteLateReturns } from '../incidents/late-returns.ts'
@@ -67,6 +68,10 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
       ...toSave(one, incidentOf(one.monitor)),
       failures: failures.get(one.monitor) ?? expectedFailures(one, one.evidence),
     })),
+  )
+  await saveFailureRuns(
+    sql,
+    all.flatMap(({ monitor, runs }) => (runs === undefined ? [] : { monitor, ...runs })),
   )
   await reviewPlacement(tx, all)
   await learnOverdue(

@@ -1,12 +1,12 @@
 import type { MonitorRules, QuorumRecord } from '../../core/evaluation/evidence.ts'
-import { outageStartOf } from '../../core/history/outage-start.ts'
+import { type OutageStart, outageStartOf } from '../../core/history/outage-start.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readFailedSends } from '../../store/incidents/failed-sends.ts'
 
 type Opening = {
   monitor: OfMonitor & { rules: MonitorRules }
-  effect: { since_ms: number; last_good_ms: number | null; ended_ms?: number; quorum?: QuorumRecord }
+  effect: Omit<OutageStart, 'quorum'> & { quorum?: QuorumRecord }
 }
 
 /** Returns a way to get each opening's votes and start with the failed attempts that add to them. */

@@ -1,8 +1,6 @@
 /** The incidents of a period, with their times. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
-import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
-import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { PastIncident } from '../../core/history/gaps.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
@@ -19,12 +17,12 @@ const openedAfterMs = resultAgeMsMax + dayMs
  * For each monitor, the newest `incidentsMax` incidents that may overlap the period, oldest first. The
  * incident for an outage within the period may have been opened after it.
  */
-export async function incidentsBetween(
+export function incidentsBetween(
   sql: Sql,
   monitors: readonly MonitorKey[],
   { start_ms, end_ms }: Span,
 ): Promise<PastIncident[]> {
-  const rows = await sql<(Omit<PastIncident, 'every_test_failed'> & { votes: VoteView[] })[]>`
+  return sql<PastIncident[]>`
     select i.* from ${eachMonitor(sql, monitors)} cross join lateral (
       select id, monitor_id, kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
         last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
@@ -32,12 +30,10 @@ export async function incidentsBetween(
         cause->>'text' as cause, down_at as confirmed_ms,
         least(acknowledged_at, (select min(e.acknowledged_at) from escalations e
           where e.subject_id = incidents.id))
-          as acknowledged_ms,
-        case when kind = 'unconfirmed' then vantages else '[]' end as votes
+          as acknowledged_ms
       from incidents
       where customer_id = m.customer_id and monitor_id = m.id and opened_at <= ${end_ms + openedAfterMs}
         and (resolved_at is null or resolved_at >= ${start_ms})
       order by opened_at desc limit ${incidentsMax}) i
     order by i.opened_ms`
-  return rows.map(({ votes, ...incident }) => ({ ...incident, every_test_failed: everyTestFailed(votes) }))
 }

@@ -11,6 +11,7 @@ import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
 import { pendingAgain } from '../monitors/targets.ts'
 import type { Tables } from '../tables.ts'
 import { readCoverage } from './coverage.ts'
+import { failureRunsBetween } from './failure-runs.ts'
 import { lostSpans } from './lost-time.ts'
 import { incidentsBetween, incidentsMax } from './outages.ts'
 
@@ -43,6 +44,7 @@ export async function readPasts(
   const { covered, exact_since_ms } = await readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs })
   const coveredOf = byMonitor(covered)
   const incidentsOf = byMonitor(await incidentsBetween(sql, monitors, period))
+  const runsOf = byMonitor(await failureRunsBetween(sql, monitors, period))
   const pendingOf = byMonitor(await pendingAgain(sql, monitors))
   const pausesOf = byMonitor(await pausesSince(sql, monitors, start_ms))
   const maintenanceOf = maintenance ?? (await readPastMaintenance(sql, monitors, period))
@@ -53,6 +55,7 @@ export async function readPasts(
       ...within(monitor.lost, period),
     ]),
     lost: merged(monitor.lost),
+    failures: runsOf(monitor),
     exact_since_ms,
     watched_since_ms: monitor.watched_since_ms,
     maintenance: maintenanceOf(monitor),
@@ -63,7 +66,8 @@ export async function readPasts(
 }
 
 /** True if the oldest incidents were not read, so that the uptime would be too high. */
-export const isCutOff = (past: Past): boolean => past.incidents.length >= incidentsMax
+export const isCutOff = (past: Past): boolean =>
+  Math.max(past.incidents.length, past.failures?.length ?? 0) >= incidentsMax
 
 function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (monitor: MonitorKey) => Row[] {
   const groups = Map.groupBy(rows, ({ monitor_id }) => monitor_id)

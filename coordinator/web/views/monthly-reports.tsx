@@ -5,6 +5,8 @@ import { amount } from '../../core/text/numbers.ts'
 import { addMonths } from '../../core/time/days.ts'
 import {
   doubtText,
+  excludedText,
+  excludedTimes,
   lengthText,
   lossText,
   periodText,
@@ -109,6 +111,7 @@ function Figures({ report }: { report: MonthlyReport }) {
   if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
   const doubt = doubtText(report)
   const loss = lossText(report)
+  const leftOut = excludedText(report)
   return (
     <>
       <dl class="report-figures num">
@@ -120,6 +123,7 @@ function Figures({ report }: { report: MonthlyReport }) {
       <Target of={report} />
       {loss && <p class="tone-warn strong">{loss}</p>}
       {doubt && <p class="tone-unsure strong">{doubt}</p>}
+      {leftOut && <p class="quiet">{leftOut}</p>}
     </>
   )
 }
@@ -162,6 +166,19 @@ const figureColumns: Column<CustomerUsage>[] = [
         {one.target_met === false && <Target of={one} />}
       </>
     ),
+  },
+  {
+    label: 'Not counted',
+    isFigure: true,
+    cell({ times }) {
+      const totalS =
+        times === null ? 0 : excludedTimes(times).reduce((sum, [, , lengthS]) => sum + lengthS, 0)
+      return times === null || totalS === 0 ? (
+        '–'
+      ) : (
+        <span title={excludedText(times) ?? ''}>{lengthText(totalS)}</span>
+      )
+    },
   },
   count('Outages', (one) => one.merged_outages),
   count('Monitors', (one) => one.monitors),

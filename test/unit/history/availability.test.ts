@@ -3,7 +3,8 @@
  * are minutes of one day.
  */
 import { describe, expect, test } from 'vitest'
-import { availability, type Incident } from '../../../coordinator/core/history/availability.ts'
+import { availability } from '../../../coordinator/core/history/availability.ts'
+import type { Incident } from '../../../coordinator/core/history/downtimes.ts'
 import { outageBounds } from '../../../coordinator/core/history/outage.ts'
 
 const minute = 60_000
@@ -17,7 +18,6 @@ type Told = {
   resolved?: number | null
   opened?: number
   kind?: Incident['kind']
-  failing?: boolean
 }
 
 const incident = ({
@@ -28,7 +28,6 @@ const incident = ({
   resolved = null,
   opened = since + 20,
   kind = 'down',
-  failing = false,
 }: Told): Incident => ({
   kind,
   last_good_ms: min(good),
@@ -37,7 +36,6 @@ const incident = ({
   last_fail_ms: min(fail),
   first_pass_ms: min(pass),
   resolved_ms: min(resolved),
-  every_test_failed: failing,
 })
 
 describe('an outage begins and ends between tests', () => {
@@ -195,16 +193,54 @@ describe('availability', () => {
     expect(figures(incidents, given)).toMatchObject(expected)
   })
 
-  test('within the time that could not be evaluated, the time when every test failed is separate', () => {
-    const silent = incident({ kind: 'unconfirmed', good: null, since: 200, resolved: 300 })
-    const failing = incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600, failing: true })
-    const failingStill = incident({ kind: 'unconfirmed', good: null, since: 900, failing: true })
-    const found = availability(period, 0, [silent, failing, failingStill], [span(590, 620)])
-    expect(found).toMatchObject({
-      unconfirmed_ms: 290 * minute,
-      unconfirmed_failing_ms: 190 * minute,
-      outages: 0,
-    })
+  const run = (good: number, since: number, fail: number, pass: number | null, after_gap = false) => ({
+    last_good_ms: good * minute,
+    after_gap,
+    since_ms: since * minute,
+    last_fail_ms: fail * minute,
+    until_ms: (fail + 6) * minute,
+    first_pass_ms: min(pass),
+  })
+  const silent = incident({ kind: 'unconfirmed', good: null, since: 500, resolved: 600 })
+  const closed = { ...incident({ good: 100, since: 105, fail: 110, resolved: 111 }), closed: true }
+
+  test.each<[string, Incident[], ReturnType<typeof run>[], number[]]>([
+    ['failures in an unconfirmed incident', [silent], [run(495, 500, 595, 600)], [0, 105, 1, 0, 0]],
+    ['failures after a silence', [silent], [run(500, 580, 595, 600, true)], [0, 20, 1, 0, 80]],
+    ['failures, and then a silence', [silent], [run(495, 500, 510, 600)], [0, 21, 1, 0, 84]],
+    [
+      'two runs in one incident',
+      [silent],
+      [run(495, 500, 510, null), run(495, 590, 595, 600, true)],
+      [0, 20, 1, 0, 85],
+    ],
+    ['failures without an incident', [], [run(10, 15, 16, 17)], [0, 7, 0, 1, 0]],
+    ['the failures of a confirmed outage', [outage], [run(100, 105, 140, 146)], [35, 45, 1, 0, 0]],
+    ['a probe that breaks in a confirmed outage', [outage], [run(100, 105, 110, 145)], [5, 16, 1, 0, 29]],
+    ['failures after a closing', [closed], [run(100, 105, 112, 113)], [6, 13, 1, 0, 0]],
+    [
+      'a closed incident and its successor, as 0.8 stored them',
+      [closed, incident({ good: null, since: 113, fail: 120, pass: 121, resolved: 122 })],
+      [],
+      [14, 21, 1, 0, 0],
+    ],
+    [
+      'the same with a pass between them',
+      [closed, incident({ good: 112, since: 113, fail: 120, pass: 121, resolved: 122 })],
+      [],
+      [12, 20, 2, 0, 0],
+    ],
+    [
+      'two outages that share a slow pass',
+      [outage, incident({ good: 143, since: 146, fail: 150, pass: 155, resolved: 156 })],
+      [],
+      [39, 55, 2, 0, 0],
+    ],
+  ])('%s', (_, incidents, runs, expected) => {
+    const found = availability(period, 0, incidents, [], [], [], [], [], runs)
+    const { down_min_ms, down_max_ms, outages, brief_failures, unconfirmed_ms, unobserved_ms } = found
+    const leftOut = (unconfirmed_ms + unobserved_ms) / minute
+    expect([down_min_ms / minute, down_max_ms / minute, outages, brief_failures, leftOut]).toEqual(expected)
   })
 
   test('has no value if nothing was observed', () => {

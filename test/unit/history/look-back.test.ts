@@ -59,7 +59,7 @@ test('each gap has one reason, and the wait for the next test is not a gap', () 
     watched_since_ms: 20_000,
     pending_again: [],
     maintenance: [span(30, 40)],
-    incidents: [{ kind: 'down' as const, every_test_failed: false, ...times }],
+    incidents: [{ kind: 'down' as const, ...times }],
     paused: [span(50, 60)],
     untested: [span(42, 46), span(49, 60), span(97, 99)],
     exact_since_ms: 90_000,

@@ -70,7 +70,6 @@ const incident = {
   last_fail_ms: null,
   first_pass_ms: null,
   resolved_ms: hourMs,
-  every_test_failed: false,
 }
 test.each([
   ['maintenance', { maintenance: [span] }],

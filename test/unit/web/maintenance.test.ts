@@ -162,6 +162,8 @@ describe('availability', () => {
     availability_min: 1,
     availability_max: 1,
     outages: 0,
+    brief_failures: 0,
+    brief_s: 0,
     observed_s: days30,
     pending_s: 0,
     maintenance_s: 0,

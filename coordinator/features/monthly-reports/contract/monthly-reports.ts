@@ -69,16 +69,16 @@ const customerFields = {
   uptime_target_percent: field(orNull(Num), "That level's uptime target; null for none", 99.5),
 }
 
-const { availability_min, down_max_s, outages, observed_s, ...excluded } = Availability.properties
+const { availability_min, down_max_s, outages, observed_s, brief_failures, brief_s, ...excluded } =
+  Availability.properties
 const { maintenance_s, paused_s, pending_s, unobserved_s, unconfirmed_s, unconfirmed_failing_s } = excluded
 const verdict = {
   uptime: availability_min,
   target_met: field(orNull(Truth), 'Whether that meets the target; null if either is null', true),
 }
-const uptime = {
-  ...verdict,
-  outages,
+const lengths = {
   down_s: down_max_s,
+  brief_s,
   observed_s,
   maintenance_s,
   paused_s,
@@ -87,6 +87,7 @@ const uptime = {
   unconfirmed_s,
   unconfirmed_failing_s,
 }
+const uptime = { ...verdict, outages, brief_failures, ...lengths }
 
 const mergedOutages = {
   merged_outages: field(
@@ -135,11 +136,16 @@ const Monitor = Type.Object({
 
 const Incident = Type.Object({
   id: IncidentId,
+  joined_ids: Type.Array(IncidentId, { description: 'Further incidents of this outage, as after a closing' }),
   monitor_id: MonitorId,
   monitor_name,
   confirmed: field(Truth, 'False: every test failed, but too few probes were healthy to confirm it', true),
   cause: field(Text, 'What the probes saw', 'no connection to mx.acme.example'),
-  started_at: field(Time, 'The earliest time at which it can have started', at('14:40:00.000')),
+  started_at: field(
+    Time,
+    'The last passed test before it or, without one, its first failed test',
+    at('14:40:00.000'),
+  ),
   ended_at: field(
     orNull(Time),
     'The latest time at which it can have ended, or when it was closed; null if open',
@@ -147,6 +153,7 @@ const Incident = Type.Object({
   ),
   closed: field(Truth, 'Whether it was closed with no recovery seen, so that it may have gone on', false),
   duration_s: field(Num, 'The time between the two, or until now', 3332),
+  is_upper_bound: field(Truth, 'Whether passed tests show that it cannot have been longer', true),
   down_s: field(Num, 'The part of it that counts as downtime in this report', 3332),
   acknowledged_after_s: field(orNull(Num), 'From its confirmation to the acknowledgement; null for none', 95),
 })
@@ -192,7 +199,9 @@ export const MonthlyReport = Type.Object({
   response: series('The durations of SMTP, IMAP and POP3 checks'),
   mail_systems: Type.Array(MailSystem, { description: 'Those that have a monitor in `monitors`, by name' }),
   monitors: Type.Array(Monitor, { description: 'The monitors that existed in the period, by name' }),
-  incidents: Type.Array(Incident, { description: `Oldest first; of more than ${incidents}, the longest` }),
+  incidents: Type.Array(Incident, {
+    description: `One for each outage, oldest first; of more than ${incidents}, the longest`,
+  }),
   incidents_total: field(Int, 'How many incidents there were', 1),
   maintenance: Type.Array(Maintenance, { description: `The first ${listed} maintenance periods` }),
   reported_domains: Type.Array(ReportedDomain, {
@@ -216,6 +225,7 @@ export const CustomerUsage = Type.Object({
   ),
   merged_outages: field(orNull(Int), 'The same, where outages that overlap are one', 1),
   merged_down_s: field(orNull(Num), 'The time in which at least one monitor may have been down', 3332),
+  times: field(orNull(Type.Object(lengths)), "The sums of its monitors' observed and excluded times"),
   monitors: field(Int, 'The monitors that existed at some time in the period', 3),
   monitors_at_end: field(Int, 'The monitors that existed at its end', 3),
   sms: field(Int, "The SMS that a gateway accepted for the customer's contacts", 2),

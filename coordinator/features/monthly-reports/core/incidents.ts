@@ -1,30 +1,30 @@
-import { type Past, type PastIncident, uptimeIn } from '../../../core/history/gaps.ts'
-import { longestSpan, outageBounds } from '../../../core/history/outage.ts'
-import type { Span } from '../../../core/time/spans.ts'
+import type { Availability } from '../../../core/history/availability.ts'
+import { downtimesOf, isClosed } from '../../../core/history/downtimes.ts'
+import type { Past, PastIncident } from '../../../core/history/gaps.ts'
+import { outageOf } from '../../../core/history/outage.ts'
+import { lengthMs, type Span } from '../../../core/time/spans.ts'
 
-/** `end_ms` is infinite while it is open. */
-export type Listed = Span & { incident: PastIncident }
-
-/** The outages, each with its longest possible span, and unconfirmed incidents where every test failed. */
-export function incidentsIn(period: Span, past: Past): Listed[] {
-  return past.incidents
-    .filter(({ kind, every_test_failed }) => kind === 'down' || every_test_failed)
-    .map((incident) => ({ ...spanOf(incident), incident }))
-    .filter(({ start_ms, end_ms }) => start_ms < period.end_ms && end_ms > period.start_ms)
+/** One row for each outage in the period, even in excluded time. `uptime` must be that of the period. */
+export function outagesIn(period: Span, past: Past, uptime: Availability<PastIncident>) {
+  const downMs = new Map(uptime.counted.map(({ times, down }) => [times.since_ms, lengthMs(down)]))
+  return downtimesOf(past.incidents, past.failures, past.lost).flatMap((downtime) => {
+    const { times, incidents } = downtime
+    const outage = outageOf({ ...times, shown_from_failure: false })
+    const incident = incidents.find(({ kind }) => kind === 'down') ?? incidents[0]
+    const isInside = outage.start_ms < period.end_ms && (outage.end_ms ?? period.end_ms) > period.start_ms
+    if (incident === undefined || !isInside) return []
+    return {
+      ...outage,
+      incident,
+      joined_ids: incidents.flatMap((one) => (one === incident ? [] : one.id)),
+      closed: isClosed(downtime),
+      down_ms: downMs.get(times.since_ms) ?? 0,
+      acknowledged_after_ms: acknowledgedAfterMs(incident, incidents),
+    }
+  })
 }
 
-const spanOf = (incident: PastIncident): Span =>
-  incident.kind === 'down'
-    ? longestSpan(outageBounds(incident))
-    : { start_ms: incident.since_ms, end_ms: incident.resolved_ms ?? Number.POSITIVE_INFINITY }
-
-/** The incident's downtime within the period, without maintenance and other excluded time. */
-export const downtimeMsOf = (incident: PastIncident, period: Span, past: Past): number =>
-  uptimeIn(period, { ...past, incidents: [incident] }).down_max_ms
-
-export const acknowledgedAfterMs = ({
-  acknowledged_ms,
-  confirmed_ms,
-  opened_ms,
-}: PastIncident): number | null =>
-  acknowledged_ms === null ? null : Math.max(0, acknowledged_ms - (confirmed_ms ?? opened_ms))
+function acknowledgedAfterMs({ confirmed_ms, opened_ms }: PastIncident, all: readonly PastIncident[]) {
+  const timesMs = all.flatMap(({ acknowledged_ms }) => acknowledged_ms ?? [])
+  return timesMs.length === 0 ? null : Math.max(0, Math.min(...timesMs) - (confirmed_ms ?? opened_ms))
+}

@@ -29,12 +29,51 @@ export function targetText({ uptime_target_percent, target_met }: Verdict): stri
   return `Target of ${uptime_target_percent}\u00a0%${verdict}`
 }
 
-/** This time is neither uptime nor downtime, but the uptime figure would mislead without it. */
+export const downtimeText = (downS: number): string => (downS === 0 ? 'None' : `at most ${lengthText(downS)}`)
+
 export const doubtText = ({ unconfirmed_failing_s }: { unconfirmed_failing_s: number }): string | null =>
   unconfirmed_failing_s === 0
     ? null
-    : `Not counted: for ${lengthText(unconfirmed_failing_s)}, every test failed but too few locations ` +
-      'were available to confirm an outage.'
+    : `Of the downtime, ${lengthText(unconfirmed_failing_s)} is unconfirmed: tests failed, but too briefly ` +
+      'or at too few locations.'
+
+type Excluded = Record<`${'maintenance' | 'paused' | 'pending' | 'unobserved' | 'unconfirmed'}_s`, number>
+
+/** Each reason with what it means, and its time in seconds. */
+export function excludedTimes(times: Excluded): [string, string, number][] {
+  const all: [string, string, number][] = [
+    ['Maintenance', 'announced in advance', times.maintenance_s],
+    ['Paused', 'monitoring was switched off', times.paused_s],
+    ['Setup', 'before the first passed test', times.pending_s],
+    ['Unobserved', 'no usable test results', times.unobserved_s],
+    ['Unconfirmed', 'too few locations to determine the status', times.unconfirmed_s],
+  ]
+  return all.filter(([, , lengthS]) => lengthS > 0)
+}
+
+/** `Not counted: 1 h (maintenance), 4 min (setup).` */
+export function excludedText(times: Excluded): string | null {
+  const parts = excludedTimes(times).map(([reason, , s]) => `${lengthText(s)} (${reason.toLowerCase()})`)
+  return parts.length === 0 ? null : `Not counted: ${parts.join(', ')}.`
+}
+
+type Listed = {
+  monitors: { id: string; name: string; down_s: number; brief_failures: number; brief_s: number }[]
+  incidents: { monitor_id: string; down_s: number }[]
+}
+
+/** The downtime that has no row among a report's incidents. With these rows, they add up to the total. */
+export function unlistedDowntime({ monitors, incidents }: Listed) {
+  const listed = Map.groupBy(incidents, ({ monitor_id }) => monitor_id)
+  return monitors.flatMap(({ id, name: monitor_name, down_s, brief_failures, brief_s }) => {
+    const listedS = (listed.get(id) ?? []).reduce((sum, one) => sum + one.down_s, 0)
+    const rows = [
+      { what: `${several(brief_failures, 'brief failure')} without an incident`, down_s: brief_s },
+      { what: 'Shorter incidents', down_s: Math.round((down_s - brief_s - listedS) * 1000) / 1000 },
+    ]
+    return rows.flatMap((row) => (row.down_s > 0 ? { ...row, monitor_name } : []))
+  })
+}
 
 /** Uptime does not show it, because other messages arrived in between. */
 export const lossText = ({ lost_messages }: { lost_messages: number }): string | null =>

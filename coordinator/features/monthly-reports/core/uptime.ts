@@ -1,7 +1,7 @@
 /** The uptime of several monitors as one figure, and whether it meets a target. */
 
 import type { Availability } from '../../../core/history/availability.ts'
-import { groupOverlapping } from '../../../core/history/outage.ts'
+import { groupOverlapping, longestSpan, outageBounds } from '../../../core/history/outage.ts'
 import { hundredthsOf } from '../../../core/text/uptime.ts'
 import { lengthMs, merged } from '../../../core/time/spans.ts'
 
@@ -18,6 +18,8 @@ export function uptimeOfAll(parts: readonly Availability[], targetPercent: numbe
         ? null
         : hundredthsOf(uptime) >= Math.round(targetPercent * 100),
     outages: sum('outages'),
+    brief_failures: sum('brief_failures'),
+    brief_s: sum('brief_ms') / 1000,
     down_s: sum('down_max_ms') / 1000,
     observed_s: sum('observed_ms') / 1000,
     maintenance_s: sum('maintenance_ms') / 1000,
@@ -31,9 +33,14 @@ export function uptimeOfAll(parts: readonly Availability[], targetPercent: numbe
 
 /** What the users of these monitors' mail had: overlapping outages count once, and so does their time. */
 export function mergedOutages(parts: readonly Availability[]) {
-  const byMonitor = parts.map(({ counted }) => counted)
+  const all = parts.flatMap(({ counted }) => counted)
+  const byMonitor = parts.map(({ counted }) =>
+    counted.flatMap(({ incidents, times }) =>
+      incidents.length === 0 ? [] : longestSpan(outageBounds(times)),
+    ),
+  )
   return {
     merged_outages: groupOverlapping(byMonitor).length,
-    merged_down_s: lengthMs(merged(byMonitor.flat().flatMap(({ down }) => down))) / 1000,
+    merged_down_s: lengthMs(merged(all.flatMap(({ down }) => down))) / 1000,
   }
 }

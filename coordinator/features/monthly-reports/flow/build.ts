@@ -3,7 +3,6 @@
 import { isoTime } from '../../../../common/durations.ts'
 import { MailscoutError } from '../../../../common/errors.ts'
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
-import { lostMsIn } from '../../../core/history/outage.ts'
 import { sourcesFor } from '../../../core/history/sources.ts'
 import { maintenanceSpans } from '../../../core/monitors/maintenance.ts'
 import { countDays, type Days, pastOf, spanOf } from '../../../core/time/days.ts'
@@ -20,7 +19,7 @@ import { listWarnings } from '../../../store/warnings/rows.ts'
 import { summarize } from '../../aggregate-reports/core/summary.ts'
 import { busiestDomains, readDays } from '../../aggregate-reports/store/days.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
-import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/incidents.ts'
+import { outagesIn } from '../core/incidents.ts'
 import { monthlyReportLimits } from '../core/limits.ts'
 import { mergedOutages, uptimeOfAll } from '../core/uptime.ts'
 import { type MonthlyReportCustomer, monitorsDuring, type ReportMonitor } from '../store/customers.ts'
@@ -131,31 +130,30 @@ function incidentsOf(
   nowMs: number,
 ): Pick<MonthlyReport, 'incidents' | 'incidents_total'> {
   const found = all.flatMap((of) =>
-    incidentsIn(of.lifetime, of.past).map((one) => ({
+    outagesIn(of.lifetime, of.past, of.uptime).map((one) => ({
       ...one,
-      of,
-      durationMs: Math.min(one.end_ms, nowMs) - one.start_ms - lostMsIn(one.incident, one),
+      monitor: of.monitor,
+      durationMs: Math.min(one.end_ms ?? nowMs, nowMs) - one.start_ms - (one.lost_ms ?? 0),
     })),
   )
   const longest = found.sort((a, b) => b.durationMs - a.durationMs).slice(0, monthlyReportLimits.incidents)
   const incidents = longest
-    .sort((a, b) => a.start_ms - b.start_ms || a.of.monitor.name.localeCompare(b.of.monitor.name))
-    .map(({ incident, of: { monitor, lifetime, past }, start_ms, end_ms, durationMs }) => {
-      const afterMs = acknowledgedAfterMs(incident)
-      return {
-        id: incident.id,
-        monitor_id: monitor.id,
-        monitor_name: monitor.name,
-        confirmed: incident.kind === 'down',
-        cause: incident.cause,
-        started_at: isoTime(start_ms),
-        ended_at: Number.isFinite(end_ms) ? isoTime(end_ms) : null,
-        closed: incident.closed === true,
-        duration_s: durationMs / 1000,
-        down_s: downtimeMsOf(incident, lifetime, past) / 1000,
-        acknowledged_after_s: afterMs === null ? null : afterMs / 1000,
-      }
-    })
+    .sort((a, b) => a.start_ms - b.start_ms || a.monitor.name.localeCompare(b.monitor.name))
+    .map(({ incident, monitor, start_ms, end_ms, acknowledged_after_ms: afterMs, ...one }) => ({
+      id: incident.id,
+      joined_ids: one.joined_ids,
+      monitor_id: monitor.id,
+      monitor_name: monitor.name,
+      confirmed: incident.kind === 'down',
+      cause: incident.cause,
+      started_at: isoTime(start_ms),
+      ended_at: end_ms === null ? null : isoTime(Math.min(end_ms, nowMs)),
+      closed: one.closed,
+      duration_s: one.durationMs / 1000,
+      is_upper_bound: one.is_upper_bound,
+      down_s: one.down_ms / 1000,
+      acknowledged_after_s: afterMs === null ? null : afterMs / 1000,
+    }))
   return { incidents, incidents_total: found.length }
 }
 

@@ -3,6 +3,8 @@ import { stringify } from 'csv-stringify/sync'
 import { hundredthsOf } from '../../../core/text/uptime.ts'
 import type { CustomerUsage, MonthlyReport } from '../contract/monthly-reports.ts'
 
+import { unlistedDowntime } from '../core/text.ts'
+
 export const csvType = 'text/csv; charset=utf-8'
 
 const names = (text: string) => text.split(' ')
@@ -10,16 +12,17 @@ const columns = {
   monitors: names(
     'customer_name first_day last_day name kind uptime_percent uptime_target_percent target_met outages ' +
       'down_s observed_s maintenance_s paused_s pending_s unobserved_s unconfirmed_s unconfirmed_failing_s ' +
-      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate',
+      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate brief_failures brief_s',
   ),
   incidents: names(
     'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +
-      'confirmed cause id closed',
+      'confirmed cause id closed is_upper_bound',
   ),
   customers: names(
     'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +
       'team_sms calls uptime_percent uptime_target_percent target_met outages deleted mail_state ' +
-      'customer_id merged_outages merged_down_s',
+      'customer_id merged_outages merged_down_s external_id down_s unconfirmed_failing_s observed_s ' +
+      'maintenance_s paused_s pending_s unobserved_s unconfirmed_s',
   ),
 }
 
@@ -41,9 +44,13 @@ const withPercent = <Row extends { uptime: number | null }>(row: Row) => ({
   uptime_percent: row.uptime === null ? null : hundredthsOf(row.uptime) / 100,
 })
 
+const unlisted = (report: MonthlyReport) =>
+  unlistedDowntime(report).map(({ monitor_name, what, down_s }) => ({ monitor_name, cause: what, down_s }))
+
 export function reportCsv(report: MonthlyReport, table: 'monitors' | 'incidents'): string {
   const { customer_name, first_day, last_day, uptime_target_percent } = report
-  const rows = table === 'monitors' ? report.monitors.map(withPercent) : report.incidents
+  const rows =
+    table === 'monitors' ? report.monitors.map(withPercent) : [...report.incidents, ...unlisted(report)]
   const shared = { customer_name, first_day, last_day, uptime_target_percent }
   return write(
     rows.map((row) => ({ ...shared, ...row })),
@@ -52,4 +59,8 @@ export function reportCsv(report: MonthlyReport, table: 'monitors' | 'incidents'
 }
 
 export const usageCsv = (rows: readonly CustomerUsage[], isStart: boolean): string =>
-  write(rows.map(withPercent), 'customers', isStart)
+  write(
+    rows.map((row) => ({ ...withPercent(row), ...row.times })),
+    'customers',
+    isStart,
+  )

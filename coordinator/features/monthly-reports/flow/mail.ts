@@ -4,7 +4,15 @@ import { automaticHeaders, literal } from '../../../channels/email/render.ts'
 import { amount } from '../../../core/text/numbers.ts'
 import type { Branding } from '../../../store/settings/branding.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
-import { doubtText, lengthText, lossText, periodName, targetText, uptimeText } from '../core/text.ts'
+import {
+  doubtText,
+  downtimeText,
+  excludedText,
+  lossText,
+  periodName,
+  targetText,
+  uptimeText,
+} from '../core/text.ts'
 import { csvType, reportCsv } from './csv.ts'
 import { pageHeaders, renderMonthlyReport, titleOf } from './page.ts'
 
@@ -22,10 +30,11 @@ export function reportMail(
     `Uptime: ${uptimeText(report.uptime)}`,
     target,
     `Outages: ${amount(report.merged_outages)}`,
-    `Downtime: ${report.merged_down_s === 0 ? 'none' : `at most ${lengthText(report.merged_down_s)}`}`,
+    `Downtime: ${downtimeText(report.merged_down_s).toLowerCase()}`,
     `Open warnings: ${amount(report.findings.length)}`,
     lossText(report),
     doubtText(report),
+    excludedText(report),
     '',
     `The full report is attached. Open ${name}.html in a browser to read it, print it or save it as a PDF.`,
     branding.name && `\n${branding.name}`,

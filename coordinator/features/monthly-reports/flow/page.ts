@@ -8,8 +8,19 @@ import { lossPercent } from '../../../core/text/uptime.ts'
 import { type Html, html, inlineStyle } from '../../../helpers/html.ts'
 import type { Branding } from '../../../store/settings/branding.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
-import { doubtText, lengthText, lossText, periodText, targetText, uptimeText } from '../core/text.ts'
+import {
+  doubtText,
+  excludedText,
+  excludedTimes,
+  lengthText,
+  lossText,
+  periodText,
+  targetText,
+  uptimeText,
+} from '../core/text.ts'
 import { chart } from './chart.ts'
+import { incidentsSection } from './incidents-section.ts'
+import { lengthOrDash, remark, section, table, withNote } from './tables.ts'
 
 const { style, policy } = inlineStyle(join(import.meta.dirname, 'report.css'), 'img-src data:')
 export const pageHeaders = { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': policy }
@@ -39,14 +50,15 @@ ${mailSystems(report)}
 ${monitors(report)}
 ${durations('Delivery time', report.delivery, 'How long a test message took to arrive or return.')}
 ${durations('Server response time', report.response, 'How long a check of SMTP, IMAP or POP3 took.')}
-${incidents(report)}
+${incidentsSection(report)}
 ${maintenance(report)}
 ${excluded(report)}
 ${reportedDomains(report)}
 ${warnings(report)}
 <footer>
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
-tests: it is counted at its longest, from the last passed test until mail moved again. Uptime is rounded down.
+tests: it is counted at its longest, from the last passed test until mail moved again. Time in which
+every test failed counts even if no outage was confirmed. Uptime is rounded down.
 ${report.monitors.length > 1 ? 'Outages of several monitors that overlap count as one.' : null}</p>
 <p>Times are in ${time_zone}. Created on ${timeText(created_at, time_zone)}.</p>
 </footer>
@@ -62,6 +74,7 @@ function summary(report: MonthlyReport): Html {
   const target = targetText(report)
   const doubt = doubtText(report)
   const loss = lossText(report)
+  const leftOut = excludedText(report)
   const missed = monitors.filter((monitor) => monitor.target_met === false).length
   const ofAll = `${amount(missed)} of ${several(monitors.length, 'monitor')}`
   const tone = target_met === null ? '' : target_met ? 'good' : 'bad'
@@ -72,35 +85,15 @@ function summary(report: MonthlyReport): Html {
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
 ${figure('Outages', amount(merged_outages))}
-${figure('Downtime', merged_down_s === 0 ? 'None' : lengthText(merged_down_s))}
+${figure(merged_down_s === 0 ? 'Downtime' : 'Downtime, at most', merged_down_s === 0 ? 'None' : lengthText(merged_down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
 ${loss && html`<p class="note">${loss}</p>`}
 ${doubt && html`<p class="note">${doubt}</p>`}
+${leftOut && html`<p class="note quiet">${leftOut}</p>`}
 </section>`
 }
-
-type Cell = string | Html
-/** A heading that starts with `>` marks a numeric column. */
-function table(headings: readonly string[], rows: readonly Cell[][]): Html {
-  const named = (n: number) => headings[n]?.replace('>', '') ?? ''
-  const align = (n: number) => (headings[n]?.startsWith('>') ? 'figure' : 'text')
-  const row = ([first = '', ...rest]: Cell[]) =>
-    html`<tr><th scope="row">${first}</th>${rest.map(
-      (cell, n) => html`<td class="${align(n + 1)}" data-label="${named(n + 1)}">${cell}</td>`,
-    )}</tr>\n`
-  return html`<table>
-<thead><tr>${headings.map((_, n) => html`<th scope="col" class="${align(n)}">${named(n)}</th>`)}</tr></thead>
-<tbody>${rows.map(row)}</tbody>
-</table>`
-}
-
-const section = (title: string, ...parts: (Html | null)[]) =>
-  html`<section><h2>${title}</h2>${parts}</section>`
-const remark = (text: string) => html`<p class="quiet">${text}</p>`
-const withNote = (text: string, note: string) => html`<bdi>${text}</bdi><small dir="auto">${note}</small>`
-const lengthOrDash = (lengthS: number | null) => (lengthS ? lengthText(lengthS) : '–')
 
 /** Left out if it would only repeat the summary. */
 function mailSystems({ mail_systems, monitors }: MonthlyReport): Html | null {
@@ -147,31 +140,6 @@ ${remark(`${meaning} Of ${several(tests, 'test')}, ${failed === 0 ? 'none' : amo
 ${chart(series, title)}</section>`
 }
 
-function incidents({ incidents, incidents_total, time_zone }: MonthlyReport): Html {
-  if (incidents.length === 0) return section('Incidents', remark('None in this period.'))
-  const rows = incidents.map(({ monitor_name, cause, confirmed, started_at, ended_at, ...one }) => [
-    withNote(monitor_name, confirmed ? cause : `Unconfirmed: ${cause}`),
-    html`<time>${timeText(started_at, time_zone)}</time>`,
-    `${lengthText(one.duration_s)}${ended_at === null ? ', ongoing' : one.closed ? ', then closed' : ''}`,
-    lengthOrDash(one.down_s),
-    one.acknowledged_after_s === null ? '–' : lengthText(one.acknowledged_after_s),
-  ])
-  const isReduced = incidents.some(({ down_s, duration_s }) => down_s < duration_s)
-  return section(
-    'Incidents',
-    table(['Monitor and cause', 'Started', '>Duration', '>Downtime', '>Acknowledged after'], rows),
-    isReduced
-      ? remark('Downtime is the part of an incident in this period and outside excluded time.')
-      : null,
-    incidents.some(({ closed }) => closed)
-      ? remark('“Then closed”: no recovery was seen, so the outage may have lasted longer.')
-      : null,
-    incidents_total > incidents.length
-      ? remark(`These are the longest ${amount(incidents.length)} of ${amount(incidents_total)} incidents.`)
-      : null,
-  )
-}
-
 function maintenance({ maintenance, time_zone }: MonthlyReport): Html | null {
   if (maintenance.length === 0) return null
   const rows = maintenance.map(({ name, monitors, from, to }) => [
@@ -183,16 +151,7 @@ function maintenance({ maintenance, time_zone }: MonthlyReport): Html | null {
 }
 
 function excluded(report: MonthlyReport): Html | null {
-  const times: [string, string, number][] = [
-    ['Maintenance', 'announced in advance', report.maintenance_s],
-    ['Paused', 'monitoring was switched off', report.paused_s],
-    ['Setup', 'before the first passed test', report.pending_s],
-    ['Unobserved', 'no test results', report.unobserved_s],
-    ['Unconfirmed', 'too few locations to determine the status', report.unconfirmed_s],
-  ]
-  const rows = times
-    .filter(([, , lengthS]) => lengthS > 0)
-    .map(([reason, meaning, lengthS]) => [withNote(reason, meaning), lengthText(lengthS)])
+  const rows = excludedTimes(report).map(([reason, meaning, s]) => [withNote(reason, meaning), lengthText(s)])
   if (rows.length === 0) return null
   const sum = report.monitors.length > 1 ? ' It is added up over all monitors.' : ''
   return section(

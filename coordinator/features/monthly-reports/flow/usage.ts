@@ -46,7 +46,7 @@ async function usageInZone(
     const its = byCustomer.get(customer.id) ?? []
     const isKnown = small.includes(customer.id) && !its.some(({ past }) => isCutOff(past))
     const parts = isKnown ? its.map(({ uptime }) => uptime) : []
-    const { uptime, target_met, outages } = uptimeOfAll(parts, customer.uptime_target_percent)
+    const { uptime, target_met, ...figures } = uptimeOfAll(parts, customer.uptime_target_percent)
     const mail = mails.find(({ customer_id }) => customer_id === customer.id)
     return usage
       .filter(({ customer_id }) => customer_id === customer.id)
@@ -58,7 +58,8 @@ async function usageInZone(
         ...used,
         uptime,
         target_met,
-        outages: isKnown ? outages : null,
+        outages: isKnown ? figures.outages : null,
+        times: isKnown ? figures : null,
         ...(isKnown ? mergedOutages(parts) : { merged_outages: null, merged_down_s: null }),
         mail_state: mail?.state ?? null,
         mail_response: mail?.response ?? null,

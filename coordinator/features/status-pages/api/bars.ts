@@ -15,26 +15,37 @@ const legendText = {
 type Look = keyof typeof legendText
 const briefS = 15 * 60
 
-function describe({ date, uptime, down_s }: PublicDay, isUnconfirmed: boolean): { look: Look; text: string } {
+function describe({ date, uptime, down_s, unconfirmed_s }: PublicDay): { look: Look; text: string } {
   const as = (look: Look, text: string) => ({ look, text: `${dateText(date)}: ${text}` })
-  if (uptime !== null && down_s > 0)
-    return as(down_s < briefS ? 'brief' : 'down', `down for up to ${outageLength(down_s * 1000)}`)
-  if (isUnconfirmed) return as('unsure', 'checks failed, but no outage was confirmed')
-  return uptime === null ? as('none', 'no data') : as('up', 'no downtime')
+  if (uptime === null) return as('none', 'no data')
+  if (down_s === 0) return as('up', 'no downtime')
+  const length = outageLength(down_s * 1000)
+  if (unconfirmed_s === down_s)
+    return as('unsure', `checks failed for up to ${length}, but no outage was confirmed`)
+  return as(down_s < briefS ? 'brief' : 'down', `down for up to ${length}`)
 }
-
-const describeDays = ({ days, unconfirmed_dates }: PublicMonitor) =>
-  days.map((day) => describe(day, unconfirmed_dates.includes(day.date)))
 
 const daysText = (count: number): string => `${count} ${count === 1 ? 'day' : 'days'}`
 
-function uptimeText({ uptime, uptime_max }: PublicMonitor): string {
+function uptimeText({ uptime, uptime_max, unconfirmed_s, observed_s }: PublicMonitor): string {
   if (uptime === null || uptime_max === null) return 'No uptime figure'
-  return isTelling(uptime, uptime_max) ? `${percent(uptime)} uptime` : 'Too little data'
+  return isTelling(uptime, uptime_max, unconfirmed_s / observed_s)
+    ? `${percent(uptime)} uptime`
+    : 'Too little data'
+}
+
+function leftOut({ uptime, maintenance_s, unchecked_s }: PublicMonitor): Html | null {
+  const parts = [
+    ...(maintenance_s > 0 ? [`${outageLength(maintenance_s * 1000)} of maintenance`] : []),
+    ...(unchecked_s > 0 ? [`${outageLength(unchecked_s * 1000)} without checks`] : []),
+  ]
+  return uptime === null || parts.length === 0
+    ? null
+    : html`<p class="left-out">Not counted: ${parts.join(' and ')}</p>`
 }
 
 export function bars(monitor: PublicMonitor): Html {
-  const days = describeDays(monitor)
+  const days = monitor.days.map(describe)
   const bad = days.filter(({ look }) => look !== 'up' && look !== 'none').toReversed()
   const empty = days.filter(({ look }) => look === 'none').length
   const label = `Last ${days.length} days: ${bad.length} with problems, ${empty} without data`
@@ -45,6 +56,7 @@ export function bars(monitor: PublicMonitor): Html {
 <p class="axis"><span>${days.length} days ago</span>
 <b>${uptimeText(monitor)}</b>
 <span>Today</span></p>
+${leftOut(monitor)}
 ${bad.length === 0 ? null : list}`
 }
 

@@ -112,8 +112,8 @@ ${maintenanceList(page)}
 ${history(page)}
 </main>
 <footer><p>Times are in ${zoneText(time_zone)}. An outage is shown at its longest: from the last successful
-check before it until the service worked again. Downtime leaves out planned maintenance and time without
-checks.</p>
+check before it until the service worked again. Time in which all checks failed lowers uptime, even if no
+outage was confirmed.</p>
 <p><a href="${fileNames.feed}">Atom feed</a> <a href="${fileNames.json}">JSON</a>
 <a href="${fileNames.badge}">Badge</a></p></footer>`
   return documentOf(`${title}: status`, feed, body)

@@ -1,7 +1,7 @@
 /** The wording that the page, the feed and the badge share. */
 
 import { spanText, timeText } from '../../../core/text/dates.ts'
-import { outageLength } from '../../../core/text/uptime.ts'
+import { outageDuration } from '../../../core/text/uptime.ts'
 import type { PublicIncident } from '../contract/public-status.ts'
 import type { Status } from '../core/current.ts'
 
@@ -27,12 +27,16 @@ export function headline({ status, monitors }: Statuses): string {
 }
 
 export function incidentTimes(incident: PublicIncident, timeZone: string): string {
-  const { kind, started_at, ended_at, closed } = incident
+  const { kind, started_at, ended_at, closed, is_upper_bound } = incident
   const start = timeText(started_at, timeZone)
   if (ended_at === null) return `Since ${start}`
   if (closed) return `From ${start}, closed with no recovery seen on ${timeText(ended_at, timeZone)}`
   if (ended_at === started_at) return start
-  const length = outageLength(Date.parse(ended_at) - Date.parse(started_at))
+  const length = outageDuration({
+    start_ms: Date.parse(started_at),
+    end_ms: Date.parse(ended_at),
+    is_upper_bound,
+  })
   return spanText(started_at, ended_at, timeZone) + (kind === 'outage' ? ` (${length})` : '')
 }
 

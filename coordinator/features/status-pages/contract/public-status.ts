@@ -10,13 +10,19 @@ import { updateStates } from '../core/updates.ts'
 const Status = oneOf(...statuses)
 const Texts = Type.Array(Text)
 
-const Day = Type.Object({ date: Text, uptime: orNull(Num), observed_s: Num, down_s: Num })
+const Day = Type.Object({ date: Text, uptime: orNull(Num), observed_s: Num, down_s: Num, unconfirmed_s: Num })
 
 const Monitor = Type.Object({
   name: Text,
   status: Status,
   uptime: orNull(Num),
   uptime_max: orNull(Num),
+  /** The time that the uptime is a share of, and the time that it leaves out. */
+  observed_s: Num,
+  maintenance_s: Num,
+  unchecked_s: Num,
+  /** The part of the downtime that was not confirmed. */
+  unconfirmed_s: Num,
   days: Type.Array(Day),
   unconfirmed_dates: Texts,
 })
@@ -29,6 +35,8 @@ const Incident = Type.Object({
   ended_at: orNull(Text),
   /** It was closed at `ended_at`, and no recovery was seen. */
   closed: Type.Boolean(),
+  /** Passed checks show that it cannot have been longer. */
+  is_upper_bound: Type.Boolean(),
   updates: Type.Array(Type.Object({ at: Text, state: oneOf(...updateStates), text: Text })),
 })
 

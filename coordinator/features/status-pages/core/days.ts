@@ -25,18 +25,26 @@ export const periodOf = (days: readonly Day[]): Span => ({
 
 /** `isCutOff`: the oldest incidents are missing from `past`, so earlier uptime is unknown. */
 export function uptimeByDay(days: readonly Day[], past: Past, isCutOff: boolean) {
-  const knownSinceMs = isCutOff ? (past.incidents[0]?.opened_ms ?? 0) : 0
+  const isOfRuns = (past.failures?.length ?? 0) > past.incidents.length
+  const knownSinceMs = isCutOff ? ((isOfRuns ? past.failures?.[0] : past.incidents[0])?.since_ms ?? 0) : 0
   const measure = (span: Span) => (span.start_ms < knownSinceMs ? null : uptimeIn(span, touching(past, span)))
   const measured = days.map((day) => ({ date: day.date, found: measure(day) }))
   const whole = measure(periodOf(days))
   return {
     uptime: whole?.min ?? null,
     uptime_max: whole?.max ?? null,
+    observed_s: (whole?.observed_ms ?? 0) / 1000,
+    maintenance_s: (whole?.maintenance_ms ?? 0) / 1000,
+    unchecked_s: whole
+      ? (whole.pending_ms + whole.paused_ms + whole.unobserved_ms + whole.unconfirmed_ms) / 1000
+      : 0,
+    unconfirmed_s: (whole?.unconfirmed_failing_ms ?? 0) / 1000,
     days: measured.map(({ date, found }) => ({
       date,
       uptime: found?.min ?? null,
       observed_s: (found?.observed_ms ?? 0) / 1000,
       down_s: (found?.down_max_ms ?? 0) / 1000,
+      unconfirmed_s: (found?.unconfirmed_failing_ms ?? 0) / 1000,
     })),
     unconfirmed_dates: measured.filter(({ found }) => found?.unconfirmed_failing_ms).map(({ date }) => date),
   }
@@ -45,6 +53,11 @@ export function uptimeByDay(days: readonly Day[], past: Past, isCutOff: boolean)
 /** Only for speed: a flapping monitor has thousands of incidents, and few of them concern one day. */
 const touching = (past: Past, { start_ms, end_ms }: Span): Past => ({
   ...past,
+  failures: (past.failures ?? []).filter(
+    (run) =>
+      (run.last_good_ms ?? run.since_ms) <= end_ms &&
+      Math.max(run.until_ms, run.first_pass_ms ?? 0) >= start_ms,
+  ),
   incidents: past.incidents.filter(
     (one) =>
       Math.min(one.last_good_ms ?? one.first_fail_ms ?? one.since_ms, one.since_ms, one.opened_ms) <=

@@ -1,5 +1,6 @@
 /** The incidents, notices and planned maintenance of a status page, under the monitors' public names. */
 import { dayMs, isoTime } from '../../../../common/durations.ts'
+import { downtimesOf, isClosed } from '../../../core/history/downtimes.ts'
 import type { Past } from '../../../core/history/gaps.ts'
 import { groupOverlapping, outageOf } from '../../../core/history/outage.ts'
 import { type MaintenanceWindow, nextOccurrence } from '../../../core/monitors/maintenance.ts'
@@ -17,6 +18,7 @@ type Event = Span & {
   title: string
   monitors: string[]
   is_closed: boolean
+  is_upper_bound: boolean
   updates: readonly Update[]
 }
 
@@ -34,6 +36,7 @@ export function publicIncidents(monitors: readonly Named[], updates: readonly Up
       started_at: isoTime(event.start_ms),
       ended_at: isOver(event) ? isoTime(event.end_ms) : null,
       closed: isOver(event) && event.is_closed,
+      is_upper_bound: event.is_upper_bound,
       updates: event.updates
         .toSorted((a, b) => b.created_at - a.created_at)
         .map(({ created_at, state, text }) => ({ at: isoTime(created_at), state, text })),
@@ -48,40 +51,57 @@ function asNotice(updates: readonly Update[]): Event {
     title: first?.title ?? '',
     monitors: [],
     is_closed: false,
+    is_upper_bound: false,
     start_ms: first?.created_at ?? 0,
     end_ms: last?.state === 'resolved' ? last.created_at : Number.POSITIVE_INFINITY,
     updates,
   }
 }
 
+/** The outages, and the incidents in which no test failed. */
+function partsOf({ incidents, failures, lost }: Past) {
+  const outages = downtimesOf(incidents, failures, lost).filter((one) => one.incidents.length > 0)
+  const joined = new Set(outages.flatMap((one) => one.incidents))
+  const others = incidents.filter((one) => !joined.has(one))
+  return [
+    ...outages.map((one) => ({ ...one, hasFailed: true })),
+    ...others.map((one) => ({ times: { ...one, last_good_ms: null }, incidents: [one], hasFailed: false })),
+  ]
+}
+
 /** A failing server takes several monitors down with it, so overlapping incidents are shown as one. */
 function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
   const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
   const byMonitor = monitors.map(({ name, past }) =>
-    past.incidents.flatMap((incident) => {
-      const { kind, since_ms } = incident
-      const outage = outageOf(incident)
-      const start_ms = kind === 'down' ? outage.start_ms : since_ms
+    partsOf(past).flatMap((downtime) => {
+      const { times, incidents, hasFailed } = downtime
+      const { start_ms, is_upper_bound, ...outage } = outageOf(times)
       const end_ms = outage.end_ms ?? Number.POSITIVE_INFINITY
       // From the first failed test, because the last passed one usually lies before the maintenance.
-      const soFar = { start_ms: since_ms, end_ms: Math.max(Math.min(end_ms, nowMs), since_ms + 1) }
-      const isOutage = kind === 'down' && without([soFar], past.maintenance).length > 0
-      const own = written.get(incident.id) ?? []
-      // An incident that was planned or never confirmed is shown only if it has an update.
-      const part = { start_ms, end_ms, name, isOutage, isClosed: incident.closed, updates: own }
-      return isOutage || own.length > 0 ? [part] : []
+      const soFar = {
+        start_ms: times.since_ms,
+        end_ms: Math.max(Math.min(end_ms, nowMs), times.since_ms + 1),
+      }
+      const isOutage = hasFailed && without([soFar], past.maintenance).length > 0
+      const updates = incidents.flatMap(({ id }) => written.get(id) ?? [])
+      const isConfirmed = isOutage && incidents.some(({ kind }) => kind === 'down')
+      const part = { start_ms, end_ms, name, isOutage, isConfirmed, is_upper_bound, updates }
+      // An incident that was planned, or in which no test failed, is shown only if it has an update.
+      return isOutage || updates.length > 0 ? [{ ...part, isClosed: isClosed(downtime) }] : []
     }),
   )
   return groupOverlapping(byMonitor).map((own) => {
     const names = monitors.map(({ name }) => name).filter((name) => own.some((part) => part.name === name))
     const isOutage = own.some((part) => part.isOutage)
+    const word = own.some((part) => part.isConfirmed) ? 'Outage' : isOutage ? 'Possible outage' : 'Notice'
     const subject = names.length === 1 ? names[0] : `${names.length} services`
     return {
       kind: isOutage ? 'outage' : 'notice',
-      title: `${isOutage ? 'Outage' : 'Notice'}: ${subject}`,
+      title: `${word}: ${subject}`,
       monitors: names,
       // A monitor's later incident shows what became of its earlier one.
       is_closed: names.some((name) => own.findLast((part) => part.name === name)?.isClosed),
+      is_upper_bound: own.every((part) => part.is_upper_bound),
       start_ms: Math.min(...own.map(({ start_ms }) => start_ms)),
       end_ms: Math.max(...own.map(({ end_ms }) => end_ms)),
       updates: own.flatMap((part) => part.updates),

@@ -71,7 +71,7 @@ function UptimeDetail({ uptime }: { uptime: Availability }) {
     <dd>
       {doubt !== null && <p class="tone-unsure strong">{doubt}</p>}
       <details>
-        <summary>{several(uptime.outages, doubt === null ? 'outage' : 'other outage')}</summary>
+        <summary>{several(uptime.outages, 'outage')}</summary>
         {text}
         {leftOut !== null && `, ${leftOut}`}. An outage starts and ends between two tests, so its longest
         possible duration counts.

@@ -54,7 +54,6 @@ const incident = (id: string, since_ms: number, lengthMs: number, more = {}): Pa
   since_ms,
   opened_ms: since_ms,
   last_good_ms: since_ms - 20 * minuteMs,
-  every_test_failed: false,
   last_fail_ms: null,
   first_pass_ms: null,
   resolved_ms: since_ms + lengthMs,
@@ -73,16 +72,29 @@ const pastOf = (incidents: PastIncident[], more: Partial<Past> = {}): Past => ({
 
 test('days are local, also when the clocks change, and share an outage that spans midnight', () => {
   const days = recentDays('Europe/Berlin', nowMs)
-  const past = pastOf([
-    incident('a', Date.parse('2026-10-25T23:05:00Z'), hourMs),
-    incident('b', nowMs - dayMs, hourMs, { kind: 'unconfirmed', every_test_failed: true }),
-  ])
+  const [since_ms, until_ms] = [nowMs - dayMs, nowMs - dayMs + hourMs]
+  const run = {
+    last_good_ms: null,
+    after_gap: false,
+    since_ms,
+    last_fail_ms: since_ms,
+    until_ms,
+    first_pass_ms: null,
+  }
+  const past = {
+    ...pastOf([
+      incident('a', Date.parse('2026-10-25T23:05:00Z'), hourMs),
+      incident('b', since_ms, hourMs, { kind: 'unconfirmed' }),
+    ]),
+    failures: [run],
+  }
   const found = uptimeByDay(days, past, false)
   expect(found.days.filter(({ down_s }) => down_s > 0)).toMatchObject([
     { date: '2026-10-25', observed_s: 25 * 3600, down_s: 15 * 60 },
     { date: '2026-10-26', observed_s: 24 * 3600, down_s: 65 * 60 },
+    { date: '2026-11-22', observed_s: 24 * 3600, down_s: 3600, unconfirmed_s: 3600 },
   ])
-  expect(found.days.at(-1)).toEqual({ date: '2026-11-23', uptime: 1, observed_s: 13 * 3600, down_s: 0 })
+  expect(found.days.at(-1)).toMatchObject({ date: '2026-11-23', uptime: 1, observed_s: 13 * 3600, down_s: 0 })
   expect(found).toMatchObject({
     uptime: uptimeIn(periodOf(days), past).min,
     unconfirmed_dates: ['2026-11-22'],

@@ -1,0 +1,200 @@
+/**
+ * Finds the times in which every usable test failed, with or without a quorum. They lower uptime
+ * (core/history/downtimes.ts) and alert nobody. Only an evaluation can find them, because it knows which
+ * failures are a probe's own.
+ */
+import { minuteMs } from '../../../common/durations.ts'
+import { isFailure } from '../../../common/outcomes.ts'
+import type { EvaluationEffect, FollowedRun, Moment, MonitorState, VotingLocation } from './evidence.ts'
+import { lastGoodMs } from './incident-opening.ts'
+import { currentUntilMs, isPass, type TestWithVerdict } from './verdict.ts'
+
+/** Failed tests with no pass between them, at any location. */
+export type FailureRun = {
+  /** The start of the last pass before it. `after_gap`: usable tests were missing since then. */
+  last_good_ms: number | null
+  after_gap: boolean
+  /** The starts of its first and its last test. */
+  since_ms: number
+  last_fail_ms: number
+  /** By when the next test should have started. Beyond that, the run shows nothing. */
+  until_ms: number
+  /** When the next test passed. */
+  first_pass_ms: number | null
+}
+
+/** `removed_ms`: the start of a stored run that has turned out to be a probe's own, or to start later. */
+export type RunChanges = { state: MonitorState; saved: FailureRun[]; removed_ms: number | null }
+
+type Pass = { probe_id: string; started_ms: number; finished_ms: number }
+/** `is_telling`: it counts even without an incident. */
+type Failure = { probe_id: string; id: string; started_ms: number; until_ms: number; is_telling: boolean }
+
+/** `before` and `after`: the states around one evaluation. */
+export function followFailureRuns(before: MonitorState, after: MonitorState, moment: Moment): RunChanges {
+  const { failing: stored, failures_noted_ms = 0, ...state } = after
+  const { evidence, nowMs } = moment
+  // Both lie in the future after the clock was set back.
+  const followed = stored !== undefined && stored.last_fail_ms <= nowMs ? stored : undefined
+  let notedMs = Math.min(failures_noted_ms, nowMs)
+  const kinds = [before.incident?.kind, after.incident?.kind]
+  const isConfirmed = kinds.includes('down')
+  const passes = evidence.locations.flatMap(({ probe_id, tests }) =>
+    tests.filter(({ outcome }) => isPass(outcome)).map((test): Pass => ({ ...test, probe_id })),
+  )
+  const seen = evidence.locations.flatMap((location) => failuresOf(location, moment))
+  const failures = withoutOwn([...remembered(followed, moment), ...seen], passes)
+  const unnoted = failures.filter(({ started_ms }) => started_ms > notedMs)
+  const groups = splitIntoRuns(unnoted, passes, isConfirmed)
+  const saved: FailureRun[] = []
+  let failing: FollowedRun | undefined
+  for (const [index, group] of groups.entries()) {
+    const found = runOf(group, passes, followed, moment)
+    const counts = before.watched && (found.counts || kinds.some((kind) => kind !== undefined))
+    const hasEnded = found.first_pass_ms !== null || index < groups.length - 1
+    const hasRecovered = isConfirmed && after.incident === null
+    if (!hasEnded || !(hasRecovered || isDecided(found, passes, moment))) {
+      const isDue = after.incident?.kind === 'unconfirmed'
+      failing = { ...found, counts, is_stored: found.is_stored || isDue }
+      if (isDue) saved.push(failing)
+      break
+    }
+    notedMs = found.last_fail_ms
+    // A confirmed incident has these times itself, but does not know where usable tests were missing.
+    if (counts && (!isConfirmed || gapsAround(found).length > 0)) saved.push(found)
+  }
+  const isKept = groups[0]?.[0]?.started_ms === stored?.since_ms
+  return {
+    state: { ...state, ...(failing && { failing }), ...(notedMs > 0 && { failures_noted_ms: notedMs }) },
+    saved,
+    removed_ms: stored?.is_stored && !isKept && !isConfirmed ? stored.since_ms : null,
+  }
+}
+
+/** The times before and after a run in which no usable test started. */
+export function gapsAround({ last_good_ms, after_gap, since_ms, until_ms, first_pass_ms }: FailureRun) {
+  return [
+    ...(after_gap && last_good_ms !== null ? [{ start_ms: last_good_ms, end_ms: since_ms }] : []),
+    ...(first_pass_ms !== null && first_pass_ms > until_ms
+      ? [{ start_ms: until_ms, end_ms: first_pass_ms }]
+      : []),
+  ]
+}
+
+/** After an incident was closed during its outage, the next incident has that outage's start. */
+export function withRunStart(effects: EvaluationEffect[], state: MonitorState): EvaluationEffect[] {
+  const { failing: run, settled_all_ms } = state
+  if (run === undefined || run.since_ms >= settled_all_ms || run.first_pass_ms !== null) return effects
+  const start = { first_fail_ms: run.since_ms, last_good_ms: run.after_gap ? null : run.last_good_ms }
+  return effects.map((effect) =>
+    effect.kind === 'confirm_incident' || (effect.kind === 'open_incident' && effect.incident_kind === 'down')
+      ? { ...effect, ...start }
+      : effect,
+  )
+}
+
+/** A probe that merely lacks a self-check has no known fault, unlike one that has failed it. */
+const isUsable = ({ verdict, reason, outcome, steps }: TestWithVerdict): boolean =>
+  verdict === 'fail' ||
+  (reason === 'probe_unproven' && isFailure(outcome) && steps.every(({ state }) => state !== 'broken'))
+
+/** Outside incidents, a message that never arrived is lost mail, and greylisting is no failure. */
+const failuresOf = ({ probe_id, tests }: VotingLocation, { rules }: Moment): Failure[] =>
+  tests.filter(isUsable).map((test) => ({
+    probe_id,
+    id: test.id,
+    started_ms: test.started_ms,
+    until_ms: currentUntilMs(test) + rules.period_s * 1000 + minuteMs,
+    is_telling: test.outcome !== 'timeout' && test.outcome !== 'blocked' && !test.maybe_greylisted,
+  }))
+
+/** The evidence has only recent tests, so the first and last of a long run stand in for the others. */
+function remembered(run: FollowedRun | undefined, { evidence }: Moment): Failure[] {
+  if (run === undefined) return []
+  const { test_id: id, since_ms, last_fail_ms, until_ms, counts: is_telling } = run
+  const first = evidence.locations.flatMap(({ tests }) => tests).find((test) => test.id === id)
+  if (first !== undefined && !isUsable(first)) return []
+  return run.probe_ids.flatMap((probe_id) =>
+    [since_ms, last_fail_ms].map((started_ms) => ({ probe_id, id, started_ms, until_ms, is_telling })),
+  )
+}
+
+/** A location that failed before and after a pass elsewhere has a problem of its own. Oldest first. */
+function withoutOwn(failures: readonly Failure[], passes: readonly Pass[]): Failure[] {
+  const sorted = failures.toSorted((a, b) => a.started_ms - b.started_ms)
+  const streaks = Map.groupBy(sorted, ({ probe_id, started_ms }) => {
+    const earlier = passes.filter((pass) => pass.probe_id === probe_id && pass.started_ms < started_ms)
+    return `${probe_id} ${earlier.length}`
+  })
+  const own = new Set(
+    [...streaks.values()].flatMap((streak) =>
+      hasPassBetween(streak[0], streak.at(-1), passes) ? streak : [],
+    ),
+  )
+  return sorted.filter((failure) => !own.has(failure))
+}
+
+/** A test that was still running at either failure may have waited the outage out. */
+const hasPassBetween = (first: Failure | undefined, last: Failure | undefined, passes: readonly Pass[]) =>
+  first !== undefined &&
+  last !== undefined &&
+  passes.some((pass) => pass.started_ms >= first.started_ms && pass.finished_ms < last.started_ms)
+
+type Group = [Failure, ...Failure[]]
+
+/** A gap in the tests ends a run, except in a confirmed outage. */
+function splitIntoRuns(failures: readonly Failure[], passes: readonly Pass[], isConfirmed: boolean): Group[] {
+  const groups: Group[] = []
+  for (const failure of failures) {
+    const last = groups.at(-1)
+    const isInTime = isConfirmed || last?.some(({ until_ms }) => failure.started_ms <= until_ms)
+    if (last !== undefined && isInTime && !hasPassBetween(last[0], failure, passes)) last.push(failure)
+    else groups.push([failure])
+  }
+  return groups
+}
+
+function runOf(
+  group: Group,
+  passes: readonly Pass[],
+  known: FollowedRun | undefined,
+  moment: Moment,
+): FollowedRun {
+  const [{ id, started_ms: since_ms }] = group
+  const last_fail_ms = Math.max(...group.map(({ started_ms }) => started_ms))
+  const untilMs = Math.max(...group.map(({ until_ms }) => until_ms))
+  const [pass] = passes
+    .filter(({ started_ms, finished_ms }) => started_ms >= since_ms && finished_ms >= last_fail_ms)
+    .toSorted((a, b) => a.finished_ms - b.finished_ms)
+  const start =
+    known?.since_ms === since_ms ? known : { ...startOf(since_ms, passes, moment), is_stored: false }
+  return {
+    ...start,
+    since_ms,
+    last_fail_ms,
+    until_ms:
+      pass !== undefined && pass.started_ms <= untilMs ? Math.max(untilMs, pass.finished_ms) : untilMs,
+    first_pass_ms: pass?.finished_ms ?? null,
+    test_id: id,
+    probe_ids: [...new Set(group.map(({ probe_id }) => probe_id))],
+    counts: group.some(({ is_telling }) => is_telling),
+  }
+}
+
+function startOf(sinceMs: number, passes: readonly Pass[], moment: Moment) {
+  const last_good_ms = lastGoodMs(moment, sinceMs)
+  if (last_good_ms !== null) return { last_good_ms, after_gap: false }
+  const earlier = [
+    ...passes.map(({ started_ms }) => started_ms),
+    ...moment.evidence.locations.flatMap(({ passed_ms }) => passed_ms ?? []),
+  ].filter((atMs) => atMs < sinceMs)
+  return { last_good_ms: earlier.length === 0 ? null : Math.max(...earlier), after_gap: true }
+}
+
+/** Until a location passes again, its next failure may still show that the problem is its own. */
+const isDecided = (run: FollowedRun, passes: readonly Pass[], { evidence, nowMs }: Moment): boolean =>
+  evidence.locations.every(({ tests }) => tests.every(({ verdict }) => verdict !== 'waiting')) &&
+  (nowMs > run.until_ms ||
+    run.probe_ids.every((id) =>
+      passes.some((pass) => pass.probe_id === id && pass.started_ms > run.since_ms),
+    ))
