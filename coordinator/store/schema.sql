@@ -237,6 +237,9 @@ create table contacts (
 create index contacts_by_id on contacts (id);
 create unique index contacts_external_id on contacts (customer_id, external_id)
   where external_id is not null;
+create trigger deleted after delete on contacts for each row execute function keep_former_version();
+create trigger renamed after update of name on contacts for each row when (old.name <> new.name)
+  execute function keep_former_version();
 alter table contacts enable row level security, force row level security;
 create policy customer on contacts using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -307,6 +310,8 @@ create index customers_report_due on customers (report_due_at nulls first) where
 create unique index customers_report_tag on customers (report_tag);
 create trigger remove_status_pages after update of deleted_at on customers
   for each row when (new.deleted_at is not null) execute function remove_status_pages();
+create trigger renamed after update of name on customers for each row when (old.name <> new.name)
+  execute function keep_former_version();
 alter table customers enable row level security, force row level security;
 create policy customer on customers using (customer_matches(id)) with check (customer_matches(id));
 grant select, insert, update, delete on customers to mailscout_app;
@@ -704,6 +709,22 @@ create policy customer on former_destinations using (customer_matches(customer_i
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on former_destinations to mailscout_app;
 
+create table former_versions (
+  customer_id uuid not null,
+  id uuid not null,
+  until_at timestamptz not null,
+  name text not null,
+  kind text,
+  target jsonb,
+  mail_system_id uuid,
+  search_text text,
+  primary key (customer_id, id, until_at)
+);
+alter table former_versions enable row level security, force row level security;
+create policy customer on former_versions using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert on former_versions to mailscout_app;
+
 create table forward_refusals (
   customer_id uuid not null,
   monitor_id uuid primary key,
@@ -990,6 +1011,9 @@ create table mail_systems (
   primary key (customer_id, id)
 );
 create index mail_systems_by_id on mail_systems (id);
+create trigger deleted after delete on mail_systems for each row execute function keep_former_version();
+create trigger renamed after update of name on mail_systems for each row when (old.name <> new.name)
+  execute function keep_former_version();
 alter table mail_systems enable row level security, force row level security;
 create policy customer on mail_systems using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -1153,6 +1177,9 @@ create index monitors_to_resume on monitors (resume_at) where resume_at is not n
 create index monitors_with_trials on monitors (id) where trials <> '{}' and deleted_at is null;
 create trigger counted after insert on monitors referencing new table as added for each statement
   execute function count_new_monitors();
+create trigger edited after update of name, target, mail_system_id on monitors for each row when (old.name <>
+  new.name or old.target <> new.target or old.mail_system_id is distinct from new.mail_system_id)
+  execute function keep_former_version();
 create trigger period_changed after update of period_s on monitors
   for each row when (old.period_s <> new.period_s) execute function record_period_change();
 create trigger recounted after update of deleted_at on monitors
@@ -1934,6 +1961,7 @@ create table status_pages (
   host text,
   monitors jsonb not null,
   created_at timestamptz not null default now(),
+  former_listings jsonb not null default '[]',
   primary key (customer_id, id),
   constraint status_pages_host unique (host),
   constraint status_pages_slug unique (slug)
@@ -2619,7 +2647,9 @@ create function erasure_steps(subject_kind text, is_staff boolean) returns table
       $$state = 'imported' and about_ids is null and concat(customer, ' ', request) ~ $8$$, 'count'),
 
     (99, 'customer', 'customers', 'id', 'id = $2', 'true',
-      $$name = 'Erased customer ' || right(id::text, 6), labels = '{}', suspension_notice = null$$)
+      $$name = 'Erased customer ' || right(id::text, 6), labels = '{}', suspension_notice = null$$),
+    (100, 'customer', 'former_versions', 'id, until_at', own, 'true', 'delete'),
+    (101, 'contact', 'former_versions', 'until_at', own || ' and id = $1', 'true', $$name = '[erased]'$$)
   ) as steps (number, kind, relation, key, scope, filter, change)
   where kind is null or kind = subject_kind or kind = 'person' and (subject_kind = 'contact' or is_staff)
 $$;
@@ -2666,6 +2696,17 @@ create function is_stray(id uuid, started_at timestamptz) returns boolean
   language sql stable parallel safe as $$
   select abs(('x' || encode(substr(uuid_send(id), 1, 6), 'hex'))::bit(48)::int8
     - date_part('epoch', started_at) * 1000) > 50000
+$$;
+
+create function keep_former_version() returns trigger language plpgsql as $$
+begin
+  insert into former_versions
+  select * from jsonb_populate_record(null::former_versions,
+    jsonb_build_object('customer_id', old.id) || to_jsonb(old) || jsonb_build_object('until_at',
+      case when tg_op = 'DELETE' then 'infinity' else clock_timestamp() end))
+  on conflict do nothing;
+  return null;
+end
 $$;
 
 create function prepare_erasure(e erasures) returns erasures language plpgsql as $$

@@ -449,6 +449,16 @@ export type Tables = {
     channel: string
     address: string
   }
+  former_versions: {
+    customer_id: string
+    id: string
+    until_at: number
+    name: string
+    kind: string | null
+    target: unknown
+    mail_system_id: string | null
+    search_text: string | null
+  }
   forward_refusals: {
     customer_id: string
     monitor_id: string
@@ -1252,6 +1262,7 @@ export type Tables = {
     host: string | null
     monitors: unknown
     created_at: number
+    former_listings: unknown
   }
   status_updates: {
     customer_id: string

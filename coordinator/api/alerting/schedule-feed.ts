@@ -4,7 +4,7 @@ import { calendarOf } from '../../core/alerting/on-call/icalendar.ts'
 import { shiftsIn } from '../../core/alerting/on-call/shifts.ts'
 import { hashToken } from '../../flow/notifications/phone-link.ts'
 import { found } from '../../manage/errors.ts'
-import { findScheduleByFeed, type ListedSchedule } from '../../store/alerting/schedules.ts'
+import { findScheduleByFeed, type ListedSchedule, type ScheduleRow } from '../../store/alerting/schedules.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
@@ -14,8 +14,16 @@ export const feedPath = '/calendar'
 /** Per client. A calendar service fetches the feeds of many people from one address. */
 export const feedRate = { burst: 100, perSecond: 2 }
 
-export const nameIn = ({ names }: ListedSchedule, contactId: string): string =>
-  names.get(contactId) ?? 'A deleted contact'
+/** The name that the contact had at the end of a shift. Without `endMs`, it is today's. */
+export const nameIn = (
+  { names, former_names = [] }: ListedSchedule & Partial<Pick<ScheduleRow, 'former_names'>>,
+  contactId: string,
+  endMs = Number.POSITIVE_INFINITY,
+): string =>
+  former_names.find(({ id, until_ms }) => id === contactId && (until_ms === null || until_ms >= endMs))
+    ?.name ??
+  names.get(contactId) ??
+  'A deleted contact'
 
 export function registerScheduleFeeds(app: ApiServer, { database, runtime }: RouteContext): void {
   const callers = new TokenBuckets(feedRate)
@@ -39,7 +47,7 @@ export function registerScheduleFeeds(app: ApiServer, { database, runtime }: Rou
       // Omit a past shift that the range truncates, because it would be a different event on each request.
       const shifts = shiftsIn(row, span)
         .filter(({ start_ms, end_ms }) => start_ms > span.start_ms || end_ms > row.now_ms)
-        .map((shift) => ({ ...shift, contact_name: nameIn(row, shift.contact_id) }))
+        .map((shift) => ({ ...shift, contact_name: nameIn(row, shift.contact_id, shift.end_ms) }))
       return reply
         .type('text/calendar; charset=utf-8')
         .header('cache-control', 'no-store')

@@ -21,7 +21,12 @@ import {
 } from '../../manage/alerting/schedules.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
-import { findSchedule, type ListedSchedule, listSchedules } from '../../store/alerting/schedules.ts'
+import {
+  findSchedule,
+  type ListedSchedule,
+  listSchedules,
+  type ScheduleRow,
+} from '../../store/alerting/schedules.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { withEtag } from '../etag.ts'
@@ -33,14 +38,14 @@ const daysMax = 400
 
 const showShift = (row: ListedSchedule, { contact_id, start_ms, end_ms, is_override }: OnCallShift) => ({
   contact_id,
-  contact_name: nameIn(row, contact_id),
+  contact_name: nameIn(row, contact_id, end_ms),
   starts_at: isoTime(start_ms),
   ends_at: isoTime(end_ms),
   is_override,
 })
 
-function showSchedule(row: ListedSchedule): Static<typeof Schedule> {
-  const { names: _, history: __, now_ms, ...schedule } = row
+function showSchedule(row: ListedSchedule & Partial<ScheduleRow>): Static<typeof Schedule> {
+  const { names: _, history: __, former_names: ___, now_ms, ...schedule } = row
   const { now, next } = nowAndNext(row, now_ms)
   return withEtag(ScheduleChange, {
     ...schedule,
@@ -70,7 +75,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
       summary: 'Change a schedule',
       description:
         'The rotation changes at the next handover, unless `at_once` is set or the person on call is ' +
-        'removed. `overrides` replaces all of them.',
+        'removed. `overrides` replaces all of them, from now on.',
       body: ScheduleChange,
     },
     changeSchedule,
@@ -80,6 +85,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
       verb: 'overrides',
       operationId: 'addScheduleOverride',
       summary: 'Add an override to a schedule',
+      description: 'It must end in the future. If it has begun, it applies from now.',
       body: Override,
     },
     addOverride,

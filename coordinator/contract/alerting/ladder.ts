@@ -7,7 +7,7 @@ import { at, field, IncidentId, Int, oneOf, orNull, Text, Time, Truth } from '..
 const { step, round, channel, address } = Notification.properties
 
 export const LadderRecipient = Type.Object({
-  name: field(orNull(Text), 'Whose destination it is; null if the contact method was removed', 'Ann Lee'),
+  name: field(orNull(Text), 'Whose destination it was at the time; null if that is not known', 'Ann Lee'),
   channel,
   address,
   status: field(

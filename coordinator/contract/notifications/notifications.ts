@@ -44,7 +44,7 @@ export const Notification = Type.Object({
   contact_method_id: field(orNull(MethodId), 'The contact method; null for a destination of the operator'),
   contact_name: field(
     orNull(Text),
-    'Whose method that is; null if there is none or it was removed',
+    'The contact that it was for, by the name of that time; null if it was for none',
     'Ann Lee',
   ),
   channel: field(oneOf(...channelKinds), 'The channel', 'sms'),

@@ -30,7 +30,7 @@ export const alertStatuses = [
 ] as const
 export type AlertStatus = (typeof alertStatuses)[number]
 
-/** One notification to one destination. `name` is null if the contact method has been removed. */
+/** One notification to one destination. `name` is null if its contact is not known. */
 export type LadderAlert = {
   kind: LadderKind
   step: number

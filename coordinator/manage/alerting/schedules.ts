@@ -91,6 +91,7 @@ export async function addOverride(
   const usable = await lockContacts(tx.sql, before.customer_id, [override.contact_id])
   const errors = errorsOfOverride(override, usable, Number.NEGATIVE_INFINITY)
   if (errors.length > 0) throw new RequestError(errors)
+  if (Date.parse(override.ends_at) <= before.now_ms) throw fieldError('ends_at', 'must be in the future')
   const row = await replace(tx, before, { overrides: [...kept, override] })
   await audit(tx, actor, 'schedule.change', row, { name: row.name, override })
   return row

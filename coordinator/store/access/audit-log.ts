@@ -5,6 +5,7 @@ import type { Derived } from '../../core/monitors/settings/wish.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { formerName } from '../history/former-versions.ts'
 import type { Tables } from '../tables.ts'
 
 export type AuditRow = Pick<
@@ -46,9 +47,10 @@ export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
   const name = Object.entries(names)
     .map(([table, column]) => sql`(select ${sql(column)} from ${sql(table)} where id = object_id limit 1)`)
     .reduce((all, one) => sql`${all}, ${one}`)
+  const former = formerName(sql, { customer_id: sql`line.customer_id`, id: sql`object_id` }, sql`line.at`)
   return sql<(AuditRow & { object_name: string | null; is_by_staff: boolean })[]>`
     select id, at, customer_id, actor, api_key_id, action, object, detail,
-      coalesce(detail->>'name', ${name}) as object_name,
+      coalesce(detail->>'name', ${former}, ${name}) as object_name,
       -- An operator's key may have been limited to another customer since.
       exists (select from api_keys where id = line.api_key_id
         and customer_id is distinct from line.customer_id) as is_by_staff

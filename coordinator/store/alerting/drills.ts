@@ -8,6 +8,7 @@ import { nameFor } from '../access/signatures.ts'
 import { ofListedOwner, teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import { contactNameOf } from '../history/former-versions.ts'
 import type { Tables } from '../tables.ts'
 
 export type NewDrill = CountedDrill &
@@ -97,12 +98,10 @@ export type DrillMessageRow = LoggedAlert & { answered_ms: number | null }
 export const listDrillMessages = (sql: Sql, id: string) =>
   sql<DrillMessageRow[]>`
     select 'down' as kind, p.step, p.round, p.channel, p.address, p.state, p.delivery, p.attempts,
-      coalesce(c.name, (select names->>p.address from drills where id = p.drill_id)) as name,
+      coalesce(${contactNameOf(sql, 'p')}, (select names->>p.address from drills where id = p.drill_id))
+        as name,
       p.last_error as error, coalesce(p.accepted_at, p.created_at) as at_ms, p.answered_at as answered_ms
-    from pages p
-    left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
-    left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
-    where p.drill_id = ${id} order by p.step, p.id`
+    from pages p where p.drill_id = ${id} order by p.step, p.id`
 
 export async function findPoliciesOfMonitor(sql: Sql, whose: Whose, id: string) {
   const [row] = await sql<{ name: string; customer: string | null; team: string | null }[]>`

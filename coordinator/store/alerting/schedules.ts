@@ -11,7 +11,9 @@ type Unnamed = StoredSchedule &
 type Named = { names: ReadonlyMap<string, string> }
 /** It may lack its history, which only past shifts need. */
 export type ListedSchedule = Unnamed & Named
-export type ScheduleRow = ListedSchedule & Required<StoredSchedule>
+/** Oldest first. A deleted contact's last name has no end. */
+type FormerName = Pick<Tables['former_versions'], 'id' | 'name'> & { until_ms: number | null }
+export type ScheduleRow = ListedSchedule & Required<StoredSchedule> & { former_names: FormerName[] }
 type Key = Pick<StoredSchedule, 'customer_id' | 'id'>
 
 const stored = (sql: Sql): Part => sql`
@@ -47,9 +49,15 @@ export async function listSchedules(sql: Sql, whose: Whose, paging: Paging): Pro
 }
 
 async function findWhere(sql: Sql, condition: Part): Promise<ScheduleRow | undefined> {
-  const found = await sql<Omit<ScheduleRow, 'names'>[]>`
+  const found = await sql<Omit<ScheduleRow, 'names' | 'former_names'>[]>`
     select ${shown(sql)}, s.history from schedules s where ${condition}`
-  return (await withNames(sql, found))[0]
+  const [schedule] = await withNames(sql, found)
+  if (schedule === undefined) return undefined
+  const former_names = await sql<FormerName[]>`
+    select id, name, nullif(until_at, 'infinity') as until_ms from former_versions
+    where customer_id = ${schedule.customer_id} and id = any(${membersOf(schedule)}::uuid[])
+    order by until_at`
+  return { ...schedule, former_names }
 }
 
 export const findSchedule = (sql: Sql, whose: Whose, id: string): Promise<ScheduleRow | undefined> =>

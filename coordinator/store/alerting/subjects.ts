@@ -107,7 +107,7 @@ export type SubjectRow = EscalationRow & ({ is_warning: true } | ({ is_warning: 
 export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]): Promise<SubjectRow[]> {
   return sql<SubjectRow[]>`
     select ${groupable(sql)}, e.customer_id, c.name as customer_name, m.name as monitor_name,
-      ${namedDomain(sql)} as domain,
+      coalesce(i.domain, ${namedDomain(sql)}) as domain,
       (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
         as mail_system_name,
       e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,

@@ -1,6 +1,7 @@
 import type { RecordChange } from '../../core/domains/records.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
+import { monitorOfIncident } from '../history/former-versions.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 
@@ -22,7 +23,7 @@ export const listChanges = (sql: Sql, domainId: string, paging: Paging): Promise
 export const changesBeforeIncident = (sql: Sql, incidentId: string): Promise<ChangeRow[]> =>
   sql<ChangeRow[]>`
     select ${columns(sql)} from incidents i
-    join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+    cross join lateral ${monitorOfIncident(sql)} m
     join domains d on d.customer_id = m.customer_id and d.name = ${targetDomain(sql)}
     join domain_changes c on c.domain_id = d.id
     where i.id = ${incidentId} and c.noticed_at > i.since_at - interval '1 day'

@@ -47,9 +47,10 @@ export async function countHour(sql: Sql, startMs: number): Promise<Counts> {
   const isFailed = sql`not ${isPassed(sql, 'r')} and r.outcome <> 'not_run'`
   const rows = await sql<(HourCount & { probe_id: string })[]>`
     with compact as (
-      select s.monitor_id, s.probe_id, c.passed_at, c.times_us
+      select s.monitor_id, s.probe_id, c.first_at, c.passed_at, c.times_us
       from (
-        select customer_id, vantage, max(started_at) as passed_at, array_agg(rtt_us) as times_us
+        select customer_id, vantage, min(started_at) as first_at, max(started_at) as passed_at,
+          array_agg(rtt_us) as times_us
         from compact_results r where ${isWithin(0)} group by 1, 2) c
       cross join lateral (
         select monitor_id, probe_id from result_shapes
@@ -65,20 +66,30 @@ export async function countHour(sql: Sql, startMs: number): Promise<Counts> {
         union all select probe_id, 'ok', unnest(times_us) / 1000::float8 from compact) r
       group by 1, 2),
     locations as (
-      select monitor_id, probe_id, count(*) filter (where is_counted and ${isFailed}) as failed,
+      select monitor_id, probe_id, min(first_at) as first_at,
+        array_agg(started_at) filter (where is_counted and ${isFailed}) as failures,
         min(started_at) filter (where ${isFailed}) as failed_at,
         max(started_at) filter (where ${isPassed(sql, 'r')}) as passed_at
       from (
-        select monitor_id, probe_id, started_at, outcome, is_counted from other
-        union all select monitor_id, probe_id, passed_at, 'ok', true from compact) r
+        select monitor_id, probe_id, started_at as first_at, started_at, outcome, is_counted from other
+        union all select monitor_id, probe_id, first_at, passed_at, 'ok', true from compact) r
       group by 1, 2),
     own_failures as materialized (
-      select probe_id, sum(failed)::int as failed_here
+      select probe_id, count(*)::int as failed_here
       from (
-        select *, max(passed_at) filter (where failed_at is null) over (partition by monitor_id)
-          as elsewhere_at
-        from locations) compared
-      where elsewhere_at > failed_at group by 1)
+        select l.*, max(passed_at) filter (where is_clean) over monitor as elsewhere_at,
+          min(first_at) filter (where is_clean) over monitor as elsewhere_since,
+          min(p.enrolled_at) filter (where is_clean) over monitor as others_enrolled_at
+        from (select *, failed_at is null and passed_at is not null as is_clean from locations) l
+        left join probes p on p.id = l.probe_id
+        window monitor as (partition by monitor_id)) compared
+      cross join lateral (
+        select make_interval(secs => period_s) as span from monitors where id = monitor_id offset 0) period
+      cross join unnest(failures) as failure (at)
+      -- A failure says nothing about a probe unless another one was testing the monitor at the time.
+      where elsewhere_at > failed_at
+        and at between greatest(elsewhere_since - span, others_enrolled_at) and elsewhere_at + span
+      group by 1)
     select probe_id, jsonb_object_agg(bin, count) as histogram, max(slowest_ms) as slowest_ms,
       coalesce(max(failed_here), 0) as failed_here
     from bins left join own_failures using (probe_id) group by 1`

@@ -12,6 +12,13 @@ import { acknowledgerForOperator, asSignedFor } from '../access/signatures.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import {
+  customerNameAt,
+  formerName,
+  incidentTime,
+  monitorOfIncident,
+  monitorVersions,
+} from '../history/former-versions.ts'
 import { lostSpansOfIncident } from '../history/lost-time.ts'
 import { isOfDomain, type SearchWord } from '../monitors/monitor-search.ts'
 import type { Tables } from '../tables.ts'
@@ -84,7 +91,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
   i.server_name, i.shown_from_failure, i.first_fail_at, i.quorum, ${endingOf(sql)} as ending,
   ${lostSpansOfIncident(sql)} as lost,
-  (select name from customers where id = i.customer_id) as customer_name, (
+  ${customerNameAt(sql, sql`i.customer_id`, incidentTime(sql))} as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,
   team.subject_id is not null as has_team, (team.progress->'alerted_ms')::float8 as team_alerted_at,
@@ -92,7 +99,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
     as team_acknowledged_by`
 
 const joinMonitor = (sql: Sql) => sql`
-  join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+  cross join lateral ${monitorOfIncident(sql)} m
   left join escalations team on team.subject_id = i.id and team.owner_id = ${teamId}`
 
 export type IncidentFilter = {
@@ -107,6 +114,29 @@ export type IncidentFilter = {
   to_ms: number | undefined
 }
 
+/** The monitors that have ever met a condition on `m`. Only their incidents need the slower `metThen`. */
+const everMet = (sql: Sql, whose: Whose, condition: Part): Part =>
+  sql`select id from ${monitorVersions(sql)} m where ${ofCustomer(sql, whose)} and ${condition}`
+
+const metThen = (sql: Sql, condition: Part): Part =>
+  sql`(select ${condition} from ${monitorOfIncident(sql)} m)`
+
+/** A mail system has its incidents under the name of their time, and under today's. */
+function wasOfDomain(sql: Sql, whose: Whose, domain: SearchWord): Part {
+  const isNamed = (name: Part) => sql`${name} in (${domain.text}, ${domain.ascii})`
+  const system = { customer_id: sql`m.customer_id`, id: sql`m.mail_system_id` }
+  const mayBe = sql`(${isOfDomain(sql, domain)} or m.mail_system_id in (
+    select id from former_versions where ${ofCustomer(sql, whose)} and ${isNamed(sql`name`)}))`
+  const is = sql`${isOfDomain(sql, domain)} or ${isNamed(formerName(sql, system, sql`i.opened_at`))}`
+  // As an array, or the planner applies `metThen` to all incidents before the join.
+  return sql`monitor_id = any(array(${everMet(sql, whose, mayBe)})) and ${metThen(sql, is)}`
+}
+
+function hadWord(sql: Sql, whose: Whose, word: string): Part {
+  const has = sql`strpos(m.search_text, ${word}) > 0`
+  return sql`monitor_id in (${everMet(sql, whose, has)}) and ${metThen(sql, has)}`
+}
+
 function matches(sql: Sql, whose: Whose, filter: IncidentFilter): Part {
   const { monitor_id, open, acknowledged, kind, server, domain, search = '', from_ms, to_ms } = filter
   const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
@@ -119,14 +149,12 @@ function matches(sql: Sql, whose: Whose, filter: IncidentFilter): Part {
     acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
     kind !== undefined && sql`kind = ${kind}`,
     server !== undefined && sql`server = ${server}`,
-    domain !== undefined &&
-      sql`monitor_id in (
-        select id from monitors m where ${ofCustomer(sql, whose)} and ${isOfDomain(sql, domain)})`,
+    domain !== undefined && wasOfDomain(sql, whose, domain),
     from_ms !== undefined && sql`(resolved_at is null or resolved_at >= ${from_ms})`,
     to_ms !== undefined && sql`since_at < ${to_ms}`,
     ...searchWords(search).map(
       (word) => sql`(code = ${word.toUpperCase()}
-        or monitor_id in (select id from monitors where strpos(search_text, ${word}) > 0))`,
+        or ${hadWord(sql, whose, word)})`,
     ),
   ].reduce<Part>((all, one) => (one === false ? all : sql`${all} and ${one}`), sql`true`)
 }
@@ -141,7 +169,7 @@ export async function listIncidents(
   return sql<ReadIncident[]>`
     select ${columns(sql, whose === null)}
     from (
-      select * from incidents
+      select * from incidents i
       where ${ofCustomer(sql, whose)} and ${matches(sql, whose, filter)} and ${olderThan(sql, paging)}
       order by id desc limit ${paging.limit + 1}) i
     ${joinMonitor(sql)}

@@ -60,10 +60,10 @@ export const activeLocations = (
     offset 0) a
   join probes p on p.id = a.probe_id`
 
-/** What messages name `monitors m` by: its mail domain, its login's, or else its host. */
-export const namedDomain = (sql: Sql) =>
+/** What messages name `monitors m` by: its mail domain, its login's, or else by default its host. */
+export const namedDomain = (sql: Sql, otherwise: Part = sql`m.target->>'host'`) =>
   sql`lower(coalesce(split_part(m.target->>'address', '@', -1), m.target->>'domain',
-    substring(m.target#>>'{auth,user}' from '@([[:alnum:].-]+[.][[:alnum:]-]+)$'), m.target->>'host'))`
+    substring(m.target#>>'{auth,user}' from '@([[:alnum:].-]+[.][[:alnum:]-]+)$'), ${otherwise}))`
 
 /** Of `monitor_states s`, as a JSON array (core/monitors/failing-locations.ts). */
 export const failingRegions = (sql: Sql): Part => sql`coalesce(s.failing_locations->'regions', '[]')`

@@ -8,6 +8,7 @@ import type { DeliveryState } from '../../core/notifications/receipts.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { contactNameOf } from '../history/former-versions.ts'
 import type { Tables } from '../tables.ts'
 
 export type NotificationRow = Pick<
@@ -51,9 +52,7 @@ const selection = (sql: Sql, rows: Part, isOperator: boolean) => sql`
     coalesce(sent.attempts, p.attempts) as attempts, coalesce(sent.last_error, p.last_error) as last_error,
     coalesce(sent.last_failure, p.last_failure) as last_failure,
     coalesce(sent.hold, p.hold) as hold, ${ending(sql)} as ending,
-    (select c.name from contact_methods cm
-      join contacts c on (c.customer_id, c.id) = (cm.customer_id, cm.contact_id)
-      where (cm.customer_id, cm.id) = (p.customer_id, p.contact_method_id)) as contact_name
+    ${contactNameOf(sql, 'p', 'sent')} as contact_name
   from (${rows}) p
   left join lateral (select * from pages where id = p.merged_into offset 0) sent on true
   order by p.id desc`

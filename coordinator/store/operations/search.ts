@@ -1,9 +1,11 @@
 /** Finds a few things of each type, by the words of one search. */
+
 import { resultsPerTypeMax, type SearchResult } from '../../contract/operations/search.ts'
 import { teamId, teamName } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { relayOf, returnAddressOf } from '../fleet/probes.ts'
+import { monitorOfIncident } from '../history/former-versions.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
 import type { SearchWord } from '../monitors/monitor-search.ts'
 
@@ -30,7 +32,7 @@ export function search(sql: Sql, whose: Whose, { typed, words }: Wanted): Promis
   return sql<Match[]>`
     with incident as (
       select i.customer_id, i.id, i.code as name, m.name as detail
-      from incidents i join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+      from incidents i cross join lateral ${monitorOfIncident(sql)} m
       where ${ofCustomer(sql, whose, 'i.customer_id')} and i.code = any(${codes}::text[])
       order by i.id desc limit ${resultsPerTypeMax + 1}),
     monitor as materialized (

@@ -1,9 +1,11 @@
 /** Reads warnings as the API, the dashboard and the alerting engine show them. Pending ones are left out. */
+
 import type { SubjectType } from '../../core/warnings/evidence.ts'
 import { kindsAbout, subjectTypes, type WarningKind } from '../../core/warnings/kinds.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { customerNameAt, formerName } from '../history/former-versions.ts'
 import type { OfMonitor } from './reviews.ts'
 import { columns, isAbout, type StoredWarning } from './warnings.ts'
 
@@ -27,13 +29,17 @@ export type WarningFilter = {
   muted?: boolean
 }
 
+/** Like an incident, a warning follows edits only while it is open. */
+const timeOf = (sql: Sql) => sql`case when f.closed_at is not null then f.opened_at end`
+
 const warningRows = (sql: Sql, whose: Whose, subjects: readonly SubjectType[]) => sql`
   select ${columns(sql, whose)}, clock_timestamp() as now_ms,
-    coalesce(m.name, (select name from reporters where id = f.reporter_id)) as subject_name,
+    coalesce(${formerName(sql, { customer_id: sql`m.customer_id`, id: sql`m.id` }, timeOf(sql))}, m.name,
+      (select name from reporters where id = f.reporter_id)) as subject_name,
     f.escalates and coalesce(f.closed_at, f.muted_at, f.acknowledged_at) is null and not exists (
       select from escalations where subject_id = f.id and progress ? 'last' and not progress ? 'next')
         as escalating,
-    (select name from customers where id = f.customer_id) as customer_name,
+    ${customerNameAt(sql, sql`f.customer_id`, timeOf(sql))} as customer_name,
     (select decision from monitor_states where customer_id = m.customer_id and monitor_id = m.id) as decision
   from findings f left join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
   where ${ofCustomer(sql, whose, 'f.customer_id')} and ${isAbout(sql, subjects)}

@@ -82,9 +82,9 @@ test('keeps the alerts to a removed person, and follows the edited or removed po
   await sendDue(monitor)
   await edit({ steps: [{ after_s: 0, contact_ids: [bobsId] }] })
   await api.operator('DELETE', `/v1/contacts/${monitor.contactId}`)
-  expect(await ladder()).toMatchObject({ taken: ['null sent'], upcoming: ['Bob planned'] })
+  expect(await ladder()).toMatchObject({ taken: ['Alice sent'], upcoming: ['Bob planned'] })
   await api.admin`update monitors set escalation_policy_id = null where id = ${monitor.id}`
-  expect(await ladder()).toMatchObject({ state: 'no_policy', taken: ['null sent'], upcoming: [] })
+  expect(await ladder()).toMatchObject({ state: 'no_policy', taken: ['Alice sent'], upcoming: [] })
 })
 
 test('an endless policy shows its first and latest round, and counts the others', async () => {

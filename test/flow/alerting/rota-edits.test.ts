@@ -84,18 +84,45 @@ test('the person on call can be taken out and deleted, and the next one takes ov
   await call('PATCH', path, people('ACD'))
   await call('DELETE', `contacts/${ids.E}`)
   expect(await coming(path)).toBe('CDACD')
-  expect(await shifts(path, -380, -1)).toEqual(past.map((shift) => shift.replace(/^E/, 'A deleted contact')))
+  expect(await shifts(path, -380, -1)).toEqual(past)
 })
 
-test('removing an override keeps the part that is over', async () => {
+test('an override that is over is refused, and one that has begun applies from now', async () => {
   const path = await rota('Swap')
-  await call('POST', `${path}/overrides`, { contact_id: ids.D, starts_at: inDays(-2), ends_at: inDays(2) })
-  const past = await shifts(path, -30, -1)
-  expect(await call('PATCH', path, { overrides: [] })).toMatchObject({
-    overrides: [],
-    on_call: { contact_name: 'B' },
-  })
-  expect(await shifts(path, -30, -1)).toEqual(past)
+  const past = await shifts(path, -30, 0)
+  const over = { contact_id: ids.D, starts_at: inDays(-9), ends_at: inDays(-8) }
+  const refusal = await api.operator('POST', `/v1/${path}/overrides`, over)
+  expect.soft(refusal.body).toMatchObject({ status: 400, errors: [{ field: 'ends_at' }] })
+  const running = { ...over, ends_at: inDays(2) }
+  expect(await call('POST', `${path}/overrides`, running)).toMatchObject({ on_call: { contact_name: 'D' } })
+  expect(await shifts(path, -30, 0)).toEqual(past)
+  await call('PATCH', path, { overrides: [over] })
+  expect(await shifts(path, -30, 0)).toEqual(past)
+})
+
+test('removing or reordering overrides keeps the parts that are over', async () => {
+  const path = await rota('Swaps')
+  const long = { contact_id: ids.C, starts_at: inDays(-5), ends_at: inDays(2) }
+  const short = { contact_id: ids.D, starts_at: inDays(-3), ends_at: inDays(-2) }
+  await api.admin`update schedules set overrides = ${api.admin.json([long, short])} where name = 'Swaps'`
+  const all = await shifts(path, -30, 30)
+  for (const overrides of [[short, long], [long]]) {
+    await call('PATCH', path, { overrides })
+    expect(await shifts(path, -30, 30)).toEqual(all)
+  }
+  const past = await shifts(path, -30, 0)
+  expect(await call('PATCH', path, { overrides: [] })).toMatchObject({ on_call: { contact_name: 'B' } })
+  expect(await shifts(path, -30, 0)).toEqual(past)
+})
+
+test("a successor's name is only on the shifts that are not over", async () => {
+  const methods = [{ kind: 'email', address: 'dave@example.com' }]
+  ids.F = (await call('POST', 'contacts', { customer_id: 'team', name: 'Dave', methods })).id
+  const path = await rota('Successor', 'FB')
+  const past = await shifts(path, -30, 0)
+  await call('PATCH', `contacts/${ids.F}`, { name: 'Nora' })
+  expect(await shifts(path, -30, 0)).toEqual(past)
+  expect(await coming(path)).toBe('NBNBN')
 })
 
 test('export and apply keep who is on call, here and in an empty installation', async () => {

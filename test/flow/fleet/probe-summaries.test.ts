@@ -26,6 +26,7 @@ beforeEach(async () => {
   eu = await addProbe(api.admin, 'eu')
   us = await addProbe(api.admin, 'us')
   ap = await addProbe(api.admin, 'ap')
+  await api.admin`update probes set enrolled_at = now() - interval '2 days'`
 })
 
 const get = async (path: string) => (await api.operator('GET', `/v1/${path}`)).body
@@ -172,6 +173,19 @@ test("a server's outage is not held against a probe, and no tests are no rate", 
   expect(last_day.p50_ms).toBeCloseTo(900, -2)
   expect((await summaryOf(us)).last_day).toMatchObject({ passed: 2, failed: 1, failed_here: 0 })
   expect((await summaryOf(ap)).last_day).toMatchObject({ not_run: 1, pass_rate: null, p50_ms: null })
+})
+
+test.for(['added', 'assigned'])('a probe is not blamed for outages before another was %s', async (how) => {
+  const monitor = await addMonitor('alone')
+  const [{ minute }] = await api.admin<Json>`select extract(minute from now())::int as minute`
+  const at = (...minutes: number[]) => minutes.map((past) => 180 + minute - past)
+  await addTests(api.admin, eu, [monitor], 'refused', how === 'added' ? at(5, 10, 40) : at(5, 10))
+  await addTests(api.admin, eu, [monitor], 'ok', at(15, 42))
+  if (how === 'added') await change(us, { enrolled_at: Date.now() - (136 + minute) * 60_000 })
+  await addTests(api.admin, us, [monitor], 'ok', at(46, 56))
+  await addTests(api.admin, eu, [monitor], 'blocked', at(52))
+  await countTests(api.database)
+  expect((await summaryOf(eu)).last_day).toMatchObject({ failed_here: 1 })
 })
 
 test('a late result reopens its hour, and counts once', async () => {

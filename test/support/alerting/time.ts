@@ -14,6 +14,7 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
   await admin`update incidents
     set ${earlier('opened_at', 'down_at', 'witnessed_at', 'put_off_at', 'acknowledged_at', 'resolved_at')}
     where ${whose()}`
+  await admin`update former_versions set ${earlier('until_at')} where ${whose()}`
   await admin`update findings set ${earlier('opened_at')} where escalates and ${whose()}`
   await admin`update drills set ${earlier('started_at', 'ends_at')} where ${whose()}`
   await admin`update alert_reviews set ${earlier('due_at')} where ${whose()}`

@@ -6,6 +6,7 @@ import {
   type KeptTurn,
   type OnCallSchedule,
   type Override,
+  overridesIn,
   type Rotation,
   regularTurnsOf,
   rotationSinceMs,
@@ -38,12 +39,12 @@ export function afterEdit(
   wanted: Settings & { overrides: Override[] },
   { atOnce, nowMs }: Pick<Edit, 'atOnce' | 'nowMs'>,
 ): Position & { history: History } {
-  const { contact_ids, first_turn, kept_turns, history } = before
-  const overrides = [...history.overrides, ...elapsedParts(before.overrides, wanted.overrides, nowMs)].slice(
-    -overridesKept,
-  )
+  const { contact_ids, first_turn, kept_turns } = before
+  const history = differ(before.overrides, wanted.overrides)
+    ? withElapsedOverrides(before, nowMs)
+    : before.history
   if (!atOnce && !differ(contact_ids, wanted.contact_ids) && !differ(timesOf(before), timesOf(wanted)))
-    return { first_turn, kept_turns, history: { ...history, overrides } }
+    return { first_turn, kept_turns, history }
   const { from_ms, ...position } = changeOver({ before, wanted, atOnce, nowMs })
   const ended = {
     ...timesOf(before),
@@ -54,14 +55,21 @@ export function afterEdit(
     end_ms: from_ms,
   }
   const rotations = ended.start_ms < ended.end_ms ? [...history.rotations, ended] : history.rotations
-  return { ...position, history: { rotations: rotations.slice(-rotationsKept), overrides } }
+  return { ...position, history: { ...history, rotations: rotations.slice(-rotationsKept) } }
 }
 
-/** What has already happened of the overrides that an edit removes or changes. */
-const elapsedParts = (before: readonly Override[], after: readonly Override[], nowMs: number): Override[] =>
-  before
-    .filter((old) => Date.parse(old.starts_at) < nowMs && after.every((one) => differ(one, old)))
-    .map((old) => ({ ...old, ends_at: isoTime(Math.min(Date.parse(old.ends_at), nowMs)) }))
+/** What the overrides have done so far becomes history, whatever an edit adds, removes or reorders. */
+const withElapsedOverrides = (before: Required<OnCallSchedule>, nowMs: number): History => ({
+  ...before.history,
+  overrides: overridesIn(before, { start_ms: 0, end_ms: nowMs })
+    .slice(-overridesKept)
+    .map(({ contact_id, start_ms, end_ms }) => ({
+      contact_id,
+      starts_at: isoTime(start_ms),
+      ends_at: isoTime(end_ms),
+    })),
+  overrides_until_ms: nowMs,
+})
 
 /** `from_ms`: when the new rotation replaces the old one. It includes the running turn if that is kept. */
 function changeOver(edit: Edit): Position & { from_ms: number } {

@@ -32,7 +32,12 @@ export type Rotation = {
 }
 
 /** What edits have replaced, oldest first. All of it is over. */
-export type History = { rotations: (Rotation & Span)[]; overrides: Override[] }
+export type History = {
+  rotations: (Rotation & Span)[]
+  overrides: Override[]
+  /** The last edit of the schedule's own overrides. They apply from then, and those above until then. */
+  overrides_until_ms?: number
+}
 
 export type OnCallSchedule = Rotation & {
   /** Needed only for shifts in the past. */
@@ -128,12 +133,24 @@ export function shiftsIn(schedule: OnCallSchedule, span: Span): Shift[] {
       const whole = { contact_id, is_override: false, start_ms, end_ms }
       return hours === null ? whole : hoursOf(time_zone, hours, whole).flatMap((open) => within(whole, open))
     })
-  const overrides = [...history.overrides, ...schedule.overrides].map((override) => ({
-    contact_id: override.contact_id,
-    is_override: true,
-    ...spanOf(override),
-  }))
-  return topmost([...turns, ...overrides].flatMap((shift) => within(shift, span)))
+  return topmost([...turns, ...overridesIn(schedule, span)].flatMap((shift) => within(shift, span)))
+}
+
+/** In order, and without overlaps. An override that was running during an edit is still one shift. */
+export function overridesIn({ history, overrides }: OnCallSchedule, span: Span): Shift[] {
+  const asShift = (one: Override) => ({ contact_id: one.contact_id, is_override: true, ...spanOf(one) })
+  const sinceEdit = { start_ms: history?.overrides_until_ms ?? 0, end_ms: span.end_ms }
+  const layers = [
+    ...(history?.overrides ?? []).map(asShift),
+    ...overrides.flatMap((override) => within(asShift(override), sinceEdit)),
+  ]
+  const shifts: Shift[] = []
+  for (const shift of topmost(layers.flatMap((layer) => within(layer, span)))) {
+    const last = shifts.at(-1)
+    if (last?.end_ms === shift.start_ms && last.contact_id === shift.contact_id) last.end_ms = shift.end_ms
+    else shifts.push(shift)
+  }
+  return shifts
 }
 
 /** `shifts`: those of several schedules. */

@@ -2,6 +2,8 @@ import { teamId } from '../../../core/access/team.ts'
 import type { Span } from '../../../core/time/spans.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../../../store/db/listing.ts'
+import { monitorAt, nameAt } from '../../../store/history/former-versions.ts'
+import { namedDomain, targetDomain } from '../../../store/monitors/monitor-columns.ts'
 import type { MonitorKey } from '../../../store/monitors/pauses.ts'
 import type { Tables } from '../../../store/tables.ts'
 
@@ -40,6 +42,9 @@ export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number, i
 
 export type ReportMonitor = MonitorKey &
   Pick<Tables['monitors'], 'name' | 'kind' | 'mail_system_id'> & {
+    domain: string | null
+    /** Those that it tested before `domain` within the period, in alphabetical order. */
+    earlier_domains: string[]
     mail_system_name: string | null
     created_ms: number
     deleted_ms: number | null
@@ -49,11 +54,27 @@ export type ReportMonitor = MonitorKey &
 export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
   sql`m.created_at < ${end_ms} and (m.deleted_at is null or m.deleted_at > ${start_ms})`
 
-export const monitorsDuring = (sql: Sql, customerIds: string[], period: Span, limit: number) =>
-  sql<ReportMonitor[]>`
-    select customer_id, id, name, kind, created_at as created_ms, deleted_at as deleted_ms, mail_system_id,
-      (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
-        as mail_system_name
-    from monitors m
-    where customer_id = any(${customerIds}::uuid[]) and ${existedIn(sql, period)}
-    order by lower(name), id limit ${limit}`
+/** Each as it was at the end of the period, or when it was deleted. */
+export function monitorsDuring(sql: Sql, customerIds: string[], period: Span, limit: number) {
+  const end = sql`${period.end_ms + 1}::timestamptz`
+  const last = sql`least(${end}, own.deleted_at)`
+  const domain = namedDomain(sql, targetDomain(sql))
+  const system = { customer_id: sql`was.customer_id`, id: sql`was.mail_system_id` }
+  return sql<ReportMonitor[]>`
+    select own.customer_id, own.id, was.name, was.kind, own.created_at as created_ms,
+      own.deleted_at as deleted_ms, was.mail_system_id, was.domain,
+      ${nameAt(sql, 'mail_systems', system, end)} as mail_system_name,
+      array(
+        select distinct ${domain} from former_versions m
+        where m.customer_id = own.customer_id and m.id = own.id and m.until_at > ${period.start_ms}
+          and m.until_at < ${last} and m.target <> was.target and ${domain} <> was.domain
+        order by 1) as earlier_domains
+    from (
+      select customer_id, id, created_at, deleted_at from monitors m
+      where customer_id = any(${customerIds}::uuid[]) and ${existedIn(sql, period)}) own
+    cross join lateral (
+      select m.*, ${domain} as domain
+      from ${monitorAt(sql, { customer_id: sql`own.customer_id`, id: sql`own.id` }, last)} m
+      offset 0) was
+    order by lower(was.name), own.id limit ${limit}`
+}

@@ -20,6 +20,7 @@ beforeAll(async () => {
   const { id } = (await acme.ask('POST', '/v1/monitors', settings)).body
   const system = (await acme.ask('POST', '/v1/mail-systems', { name: 'Head office' })).body
   await admin`update monitors set created_at = ${at(0)}, mail_system_id = ${system.id} where id = ${id}`
+  await admin`update former_versions set until_at = ${at(0)} where id = ${id}`
   await admin`update monitor_states set watched_since = ${at(0)} where monitor_id = ${id}`
   const end = { last_fail_at: at(to + 10), first_pass_at: at(to + 10), resolved_at: at(to + 11) }
   const times = { last_good_at: null, since_at: at(from + 10), opened_at: at(from + 11), end }
