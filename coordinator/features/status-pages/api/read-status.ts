@@ -14,7 +14,7 @@ import { fileNames, urlOf } from '../core/address.ts'
 import { statusOf, worstOf } from '../core/current.ts'
 import { periodOf, recentDays, uptimeByDay } from '../core/days.ts'
 import { plannedMaintenance, publicIncidents } from '../core/events.ts'
-import { findStatusPage, type PageAddress } from '../store/pages.ts'
+import { findStatusPage, type PageAddress, readFormerListings } from '../store/pages.ts'
 import { readEvaluated, readTimeZone } from '../store/present.ts'
 import { updatesOfPage } from '../store/updates.ts'
 import { copyOf } from './files.ts'
@@ -45,7 +45,22 @@ export async function readStatus(
   const days = recentDays(time_zone, nowMs)
   const keys = page.monitors.map(({ monitor_id }) => ({ customer_id, id: monitor_id }))
   const states = await readEvaluated(sql, keys)
-  const pasts = await readPasts(sql, keys, periodOf(days))
+  const period = periodOf(days)
+  const former = Map.groupBy(
+    (await readFormerListings(sql, page)).filter(({ until_ms }) => until_ms >= period.start_ms),
+    ({ monitor_id }) => monitor_id,
+  )
+  const everShown = [...new Set([...keys.map(({ id }) => id), ...former.keys()])]
+  const pasts = await readPasts(
+    sql,
+    everShown.map((id) => ({ customer_id, id })),
+    period,
+  )
+  const listed = everShown.flatMap((id) => {
+    const past = pasts.get(id)
+    const name = page.monitors.find(({ monitor_id }) => monitor_id === id)?.name ?? null
+    return past ? [{ name, past, former: former.get(id) ?? [] }] : []
+  })
   const windowsOf = byCoverage(await currentWindows(sql, keys), (windows) => windows)
   const known = page.monitors.flatMap(({ monitor_id: id, name }) => {
     const state = states.get(id)
@@ -69,7 +84,7 @@ export async function readStatus(
     updated_at: isoTime(nowMs),
     status: worstOf(monitors),
     monitors,
-    incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days)),
+    incidents: publicIncidents(listed, await updatesOfPage(sql, page), period),
     maintenance: plannedMaintenance(known, nowMs),
   }
   // TypeScript allows extra fields, so remove any that are not in the public schema.

@@ -5,13 +5,15 @@ import type { Past } from '../../../core/history/gaps.ts'
 import { groupOverlapping, outageOf } from '../../../core/history/outage.ts'
 import { type MaintenanceWindow, nextOccurrence } from '../../../core/monitors/maintenance.ts'
 import { type Span, without } from '../../../core/time/spans.ts'
+import { asListed, type Listed } from './listings.ts'
 import { noticesOf, type Update } from './updates.ts'
 
 export const incidentsShownMax = 50
 export const maintenanceAheadDays = 30
 export const maintenanceShownMax = 10
 
-type Named = { name: string; past: Past; windows: readonly MaintenanceWindow[] }
+type Shown = Listed & { past: Past }
+type Named = { name: string; windows: readonly MaintenanceWindow[] }
 /** `end_ms` is infinite while it lasts. */
 type Event = Span & {
   kind: 'outage' | 'notice'
@@ -23,7 +25,7 @@ type Event = Span & {
 }
 
 /** Ongoing incidents come first, then the newest. `updates` is sorted oldest first. */
-export function publicIncidents(monitors: readonly Named[], updates: readonly Update[], period: Span) {
+export function publicIncidents(monitors: readonly Shown[], updates: readonly Update[], period: Span) {
   const isOver = ({ end_ms }: Span) => Number.isFinite(end_ms)
   return [...detected(monitors, updates, period.end_ms), ...noticesOf(updates).map(asNotice)]
     .filter(({ end_ms }) => end_ms >= period.start_ms)
@@ -70,9 +72,9 @@ function partsOf({ incidents, failures, lost }: Past) {
 }
 
 /** A failing server takes several monitors down with it, so overlapping incidents are shown as one. */
-function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
+function detected(monitors: readonly Shown[], updates: readonly Update[], nowMs: number): Event[] {
   const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
-  const byMonitor = monitors.map(({ name, past }) =>
+  const byMonitor = monitors.map(({ past, ...listed }) =>
     partsOf(past).flatMap((downtime) => {
       const { times, incidents, hasFailed } = downtime
       const { start_ms, is_upper_bound, ...outage } = outageOf(times)
@@ -85,13 +87,15 @@ function detected(monitors: readonly Named[], updates: readonly Update[], nowMs:
       const isOutage = hasFailed && without([soFar], past.maintenance).length > 0
       const updates = incidents.flatMap(({ id }) => written.get(id) ?? [])
       const isConfirmed = isOutage && incidents.some(({ kind }) => kind === 'down')
-      const part = { start_ms, end_ms, name, isOutage, isConfirmed, is_upper_bound, updates }
+      const part = { start_ms, end_ms, isOutage, isConfirmed, is_upper_bound, updates }
       // An incident that was planned, or in which no test failed, is shown only if it has an update.
-      return isOutage || updates.length > 0 ? [{ ...part, isClosed: isClosed(downtime) }] : []
+      return isOutage || updates.length > 0 ? asListed({ ...part, isClosed: isClosed(downtime) }, listed) : []
     }),
   )
   return groupOverlapping(byMonitor).map((own) => {
-    const names = monitors.map(({ name }) => name).filter((name) => own.some((part) => part.name === name))
+    // Not in the order of the page, which an edit changes.
+    const inOrder = own.toSorted((a, b) => a.start_ms - b.start_ms || a.name.localeCompare(b.name))
+    const names = [...new Set(inOrder.map(({ name }) => name))]
     const isOutage = own.some((part) => part.isOutage)
     const word = own.some((part) => part.isConfirmed) ? 'Outage' : isOutage ? 'Possible outage' : 'Notice'
     const subject = names.length === 1 ? names[0] : `${names.length} services`

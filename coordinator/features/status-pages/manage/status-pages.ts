@@ -6,17 +6,21 @@ import { withinLimits } from '../../../manage/access/limits.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../../../manage/actor.ts'
 import { fieldError, found } from '../../../manage/errors.ts'
 import { announce } from '../../../store/db/announce.ts'
+import { databaseNowMs } from '../../../store/db/clock.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import { isDuplicate } from '../../../store/db/errors.ts'
 import { withSavepoint } from '../../../store/db/savepoint.ts'
 import { monitorsUnder } from '../../../store/monitors/maintenance.ts'
 import type { NewStatusPage, StatusPageChange } from '../contract/status-pages.ts'
 import { isReservedHost } from '../core/address.ts'
+import { formerListingsAfter } from '../core/listings.ts'
 import {
   deleteStatusPage,
   findStatusPage,
   lockStatusPage,
+  readFormerListings,
   type StatusPageRow,
+  saveFormerListings,
   saveStatusPage,
 } from '../store/pages.ts'
 
@@ -45,7 +49,7 @@ export async function changeStatusPage(
   if (page.host !== before.host) checkHost(tx, actor, page.host)
   if (change.monitors !== undefined) await checkMonitors(tx.sql, page)
   await audit(tx, actor, 'status_page.change', page, change)
-  return await save(tx.sql, actor, page)
+  return await replace(tx.sql, actor, before, page)
 }
 
 export async function renewLink(tx: Tx, actor: Actor, { id }: ById): Promise<StatusPageRow> {
@@ -53,7 +57,7 @@ export async function renewLink(tx: Tx, actor: Actor, { id }: ById): Promise<Sta
   if (page.slug !== null)
     throw new MailscoutError('CONFLICT', 'This page is public: remove its slug to put it behind a link')
   await audit(tx, actor, 'status_page.renew_link', page)
-  return await save(tx.sql, actor, { ...page, token: newToken(tx) })
+  return await replace(tx.sql, actor, page, { ...page, token: newToken(tx) })
 }
 
 export async function removeStatusPage(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
@@ -80,6 +84,17 @@ export const lockedStatusPage = (sql: Sql, actor: Actor, id: string): Promise<St
 
 /** 128 random bits. It cannot collide with a slug, because slugs have no underscore. */
 const newToken = ({ runtime }: Tx): string => `p_${Buffer.from(runtime.randomBytes(16)).toString('hex')}`
+
+async function replace(sql: Sql, actor: Actor, before: StatusPageRow, page: StatusPageRow) {
+  const former = await readFormerListings(sql, before)
+  const saved = await save(sql, actor, page)
+  await saveFormerListings(
+    sql,
+    page,
+    formerListingsAfter(former, before, saved.monitors, await databaseNowMs(sql)),
+  )
+  return saved
+}
 
 async function save(sql: Sql, actor: Actor, page: Omit<StatusPageRow, 'created_at'>): Promise<StatusPageRow> {
   try {

@@ -3,12 +3,13 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../../../store/d
 import type { Narrowed } from '../../../store/db/narrowed.ts'
 import type { Tables } from '../../../store/tables.ts'
 import type { Addressed } from '../core/address.ts'
+import type { FormerListing, Listing } from '../core/listings.ts'
 
 export type PageKey = Pick<Tables['status_pages'], 'customer_id' | 'id'>
 export type PageAddress = PageKey & Addressed & Pick<Tables['status_pages'], 'published'>
 export type StatusPageRow = PageAddress &
   Pick<Tables['status_pages'], 'title' | 'created_at'> &
-  Narrowed<Tables['status_pages'], { monitors: { monitor_id: string; name: string }[] }>
+  Narrowed<Tables['status_pages'], { monitors: Listing[] }>
 
 const addressColumns = (sql: Sql) => sql`customer_id, id, published, slug, token, host`
 
@@ -40,6 +41,25 @@ export async function saveStatusPage(sql: Sql, page: Omit<StatusPageRow, 'create
   await sql`
     insert into status_pages ${sql({ customer_id, id, ...settings })}
     on conflict (customer_id, id) do update set ${sql(settings)}`
+}
+
+/** Oldest first. A deleted monitor stays in the column `monitors` until the page is saved again. */
+export const readFormerListings = (sql: Sql, { customer_id, id }: PageKey): Promise<FormerListing[]> =>
+  sql<FormerListing[]>`
+    select l.monitor_id, l.name,
+      coalesce(l.until_ms, floor(extract(epoch from m.deleted_at) * 1000)) as until_ms
+    from status_pages p
+    cross join jsonb_to_recordset(p.former_listings || p.monitors)
+      as l (monitor_id uuid, name text, until_ms float8)
+    join monitors m on m.customer_id = p.customer_id and m.id = l.monitor_id
+    where p.customer_id = ${customer_id} and p.id = ${id}
+      and (l.until_ms is not null or m.deleted_at is not null)
+    order by 3`
+
+export async function saveFormerListings(sql: Sql, page: PageKey, listings: FormerListing[]): Promise<void> {
+  await sql`
+    update status_pages set former_listings = ${sql.json(listings)}
+    where customer_id = ${page.customer_id} and id = ${page.id}`
 }
 
 export async function deleteStatusPage(sql: Sql, { customer_id, id }: PageKey): Promise<void> {
