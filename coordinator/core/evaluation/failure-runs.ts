@@ -5,23 +5,10 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isFailure } from '../../../common/outcomes.ts'
+import { type FailureRun, gapsAround } from '../history/failure-run.ts'
 import type { EvaluationEffect, FollowedRun, Moment, MonitorState, VotingLocation } from './evidence.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { currentUntilMs, isPass, type TestWithVerdict } from './verdict.ts'
-
-/** Failed tests with no pass between them, at any location. */
-export type FailureRun = {
-  /** The start of the last pass before it. `after_gap`: usable tests were missing since then. */
-  last_good_ms: number | null
-  after_gap: boolean
-  /** The starts of its first and its last test. */
-  since_ms: number
-  last_fail_ms: number
-  /** By when the next test should have started. Beyond that, the run shows nothing. */
-  until_ms: number
-  /** When the next test passed. */
-  first_pass_ms: number | null
-}
 
 /** `removed_ms`: the start of a stored run that has turned out to be a probe's own, or to start later. */
 export type RunChanges = { state: MonitorState; saved: FailureRun[]; removed_ms: number | null }
@@ -69,16 +56,6 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
     saved,
     removed_ms: stored?.is_stored && !isKept && !isConfirmed ? stored.since_ms : null,
   }
-}
-
-/** The times before and after a run in which no usable test started. */
-export function gapsAround({ last_good_ms, after_gap, since_ms, until_ms, first_pass_ms }: FailureRun) {
-  return [
-    ...(after_gap && last_good_ms !== null ? [{ start_ms: last_good_ms, end_ms: since_ms }] : []),
-    ...(first_pass_ms !== null && first_pass_ms > until_ms
-      ? [{ start_ms: until_ms, end_ms: first_pass_ms }]
-      : []),
-  ]
 }
 
 /** After an incident was closed during its outage, the next incident has that outage's start. */

@@ -3,7 +3,7 @@
  * quorum lower only its lower end. Maintenance and time of unknown status (pending, unconfirmed or untested)
  * are excluded and reported separately.
  */
-import { type FailureRun, gapsAround } from '../evaluation/failure-runs.ts'
+import { type FailureRun, gapsAround } from './failure-run.ts'
 import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
 import { type Downtime, downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
 import { longestSpan, outageBounds } from './outage.ts'

@@ -3,7 +3,7 @@
  * figure and list.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import type { FailureRun } from '../evaluation/failure-runs.ts'
+import type { FailureRun } from './failure-run.ts'
 import { merged, type Span, without } from '../time/spans.ts'
 import { longestSpan, type OutageTimes, outageBounds, shortestSpan } from './outage.ts'
 

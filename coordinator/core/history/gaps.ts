@@ -1,6 +1,6 @@
 /** The times in which a monitor was not simply up, each with one reason. */
 import { minuteMs } from '../../../common/durations.ts'
-import type { FailureRun } from '../evaluation/failure-runs.ts'
+import type { FailureRun } from './failure-run.ts'
 import { merged, type Span, within, without } from '../time/spans.ts'
 import { type Availability, availability, unobservedSpans } from './availability.ts'
 import { downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'

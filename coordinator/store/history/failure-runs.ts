@@ -1,5 +1,6 @@
 /** The times in which every usable test of a monitor failed (core/evaluation/failure-runs.ts). */
-import type { FailureRun, RunChanges } from '../../core/evaluation/failure-runs.ts'
+import type { RunChanges } from '../../core/evaluation/failure-runs.ts'
+import type { FailureRun } from '../../core/history/failure-run.ts'
 import type { Span } from '../../core/time/spans.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'

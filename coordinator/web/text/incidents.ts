@@ -1,7 +1,7 @@
 /** Text for incidents: their duration, how they ended, and screen reader announcements. */
 import type { Outage } from '../../core/history/outage.ts'
 import { closings } from '../../core/notifications/alert.ts'
-import { outageDuration } from '../../core/text/uptime.ts'
+import { outageDuration, outageLength } from '../../core/text/uptime.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
@@ -43,7 +43,10 @@ function incidentTimes(incident: Incident, nowMs: number): string {
   const soFar = howLong(nowMs - start_ms - lost_ms)
   if (end_ms === null) return `since ${start}${is_upper_bound ? ' at the earliest' : ''} (${soFar})`
   if (closingOf(incident) !== null) return closedTimes(start_ms, closedMs(incident), nowMs)
-  const length = outageDuration({ start_ms, end_ms, is_upper_bound, lost_ms })
+  const isOutage = incident.outage !== null || incident.every_test_failed
+  const length = isOutage
+    ? outageDuration({ start_ms, end_ms, is_upper_bound, lost_ms })
+    : outageLength(end_ms - start_ms)
   return `from ${start} to ${moment(end_ms, nowMs)} (${length})`
 }
 

@@ -85,3 +85,41 @@ test.each([
   expect(Number(billing.unconfirmed_s) + Number(billing.unobserved_s)).toBe(leftOutS)
   expect(status.monitors[0].unchecked_s).toBeGreaterThanOrEqual(leftOutS)
 })
+
+test('a single lost message is lost mail, and no downtime', async () => {
+  const roundTrip = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, timeout_s: 120 }
+  const { story, server, read } = await beginRecord(host, ['eu'], { ...roundTrip, mode: 'seed' })
+  server.isUp = false
+  await story.pass(5, 5)
+  server.isUp = true
+  await story.pass(6, 2)
+  expect((await read()).report).toMatchObject({ uptime: 1, monitors: [{ failed: 1 }] })
+})
+
+test('failures that one location reports late lower uptime, though they have no quorum', async () => {
+  const { story, server, read } = await beginRecord(host, ['eu', 'us'])
+  for (const probe of story.probes.slice(1)) probe.isOnline = false
+  story.isRunning = false
+  server.isUp = false
+  await story.pass(20, 2)
+  server.isUp = true
+  await story.pass(10, 2)
+  story.isRunning = true
+  await story.pass(10, 5)
+  expect((await read()).report.down_s).toSatisfy((downS: number) => downS >= 20 * 60 && downS <= 27 * 60)
+})
+
+test('the time after a pause is not up if its first test fails', async () => {
+  const { story, server, id, read } = await beginRecord(host, ['eu'])
+  await story.ask('POST', `monitors/${id}/pause`, {})
+  await story.pass(30, 30)
+  server.isUp = false
+  await story.ask('POST', `monitors/${id}/resume`, {})
+  const before = (await read()).report
+  await story.pass(12, 2)
+  server.isUp = true
+  const messages = await story.pass(4, 2)
+  const { report, html } = await read()
+  expect(report.observed_s - report.down_s - before.observed_s).toBeLessThanOrEqual(4 * 60)
+  expect([messages.at(-1), html]).toEqual(Array(2).fill(expect.stringContaining(' min or longer')))
+})

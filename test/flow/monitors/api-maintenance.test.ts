@@ -257,7 +257,7 @@ describe('availability', () => {
     })
   })
 
-  test('shows for unconfirmed time whether every test failed, and so does the incident', async () => {
+  test('leaves out unconfirmed time, and the incident says whether every test failed', async () => {
     const doubtful = await addMonitor('doubtful')
     await api.admin`update monitor_states set watched_since = ${at(0)} where monitor_id = ${doubtful.id}`
     const vote = {
@@ -290,7 +290,6 @@ describe('availability', () => {
       availability_min: 1,
       outages: 0,
       unconfirmed_s: 3 * 3600,
-      unconfirmed_failing_s: 3 * 3600,
     })
     expect((await ask('GET', `/v1/incidents/${names.id}`)).body.every_test_failed).toBe(true)
   })

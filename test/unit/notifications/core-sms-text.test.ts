@@ -25,7 +25,7 @@ describe('the text of an SMS alert', () => {
   test.each<[Alert, string]>([
     [
       { ...down, type: 'past', ended_ms: now_ms },
-      'WAS DOWN Acme: mail accepted, not back in 10 min. Over after 4 min, began 03:12 UTC. Seen by 2 of 3 locations (eu, us; ap OK). Code K7QX',
+      'WAS DOWN Acme: mail accepted, not back in 10 min. Over after 4 min or longer, began 03:12 UTC. Seen by 2 of 3 locations (eu, us; ap OK). Code K7QX',
     ],
     [
       { ...down, type: 'unconfirmed' },

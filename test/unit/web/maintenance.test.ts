@@ -210,29 +210,9 @@ describe('availability', () => {
       '100 % uptime in the 10 d that could be evaluated, no outages; excluding 20 d unconfirmed',
     ],
     [
-      { unconfirmed_s: 3000, unconfirmed_failing_s: 3000 },
-      'Unconfirmed outage: every test failed for 50 min; No other outages in the last 30 days',
-    ],
-    [
-      {
-        availability_min: 0.9993,
-        availability_max: 0.9995,
-        outages: 2,
-        unconfirmed_s: 3000,
-        unconfirmed_failing_s: 2400,
-      },
-      'Unconfirmed outage: every test failed for 40 min; Otherwise 99.93–99.95 % uptime in the last ' +
-        '30 days, 2 outages; excluding 10 min unconfirmed',
-    ],
-    [
-      {
-        availability_min: null,
-        availability_max: null,
-        observed_s: 0,
-        unconfirmed_s: 3000,
-        unconfirmed_failing_s: 3000,
-      },
-      'Unconfirmed outage: every test failed for 50 min; No other uptime data',
+      { availability_min: 0.9988, outages: 1, unconfirmed_s: 600, unconfirmed_failing_s: 3000 },
+      'Includes up to 50 min of unconfirmed failures; 99.88–100 % uptime in the last 30 days, 1 outage; ' +
+        'excluding 10 min unconfirmed',
     ],
   ])('%# says: %s', (given, words) => {
     const { doubt, text, leftOut } = availabilityText(found(given))

@@ -40,7 +40,7 @@ function confirmed(facts: AccountFacts, clock: Clock): string[] {
     )
     const length = is_upper_bound
       ? `up to ${outageLength(minutes * minuteMs)}`
-      : formatDuration(minutes * minuteMs)
+      : `${formatDuration(minutes * minuteMs)} or longer`
     return [`${subject} has been down for ${length}.`, `The outage began on ${clock.day}, ${began}.`]
   }
   const failing = { start_ms: latest_start_ms, end_ms: earliest_end_ms }

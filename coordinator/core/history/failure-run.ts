@@ -1,0 +1,25 @@
+/** A time in which every usable test failed, as core/evaluation/failure-runs.ts finds it. */
+
+/** Failed tests with no pass between them, at any location. */
+export type FailureRun = {
+  /** The start of the last pass before it. `after_gap`: usable tests were missing since then. */
+  last_good_ms: number | null
+  after_gap: boolean
+  /** The starts of its first and its last test. */
+  since_ms: number
+  last_fail_ms: number
+  /** By when the next test should have started. Beyond that, the run shows nothing. */
+  until_ms: number
+  /** When the next test passed. */
+  first_pass_ms: number | null
+}
+
+/** The times before and after a run in which no usable test started. */
+export function gapsAround({ last_good_ms, after_gap, since_ms, until_ms, first_pass_ms }: FailureRun) {
+  return [
+    ...(after_gap && last_good_ms !== null ? [{ start_ms: last_good_ms, end_ms: since_ms }] : []),
+    ...(first_pass_ms !== null && first_pass_ms > until_ms
+      ? [{ start_ms: until_ms, end_ms: first_pass_ms }]
+      : []),
+  ]
+}
