@@ -5,12 +5,13 @@ import { nameSchemas } from '../names.ts'
 import { field, Int, OwnedListQuery, oneOf, query, Search, Truth } from '../schemas.ts'
 import { Customer } from './customers.ts'
 
-const { id, name, external_id, monitors } = Customer.properties
+const { id, name, external_id, time_zone, monitors } = Customer.properties
 
 export const CustomerSummary = Type.Object({
   id,
   name,
   external_id,
+  time_zone,
   monitors,
   suspended: field(Truth, 'Whether it is suspended', false),
   standing: field(

@@ -30,6 +30,7 @@ const SearchResult = Type.Object({
   ),
   customer_name: field(Text, 'The name of that customer', 'Acme'),
   customer_since: field(Time, 'When that customer was created', '2026-10-05T08:12:30.331Z'),
+  customer_time_zone: field(Text, 'Its time zone', 'Australia/Sydney'),
 })
 export type SearchResult = Static<typeof SearchResult>
 

@@ -8,7 +8,10 @@ import type { WorstFirstCursor } from '../monitors/monitor-search.ts'
 import { placeOf, troubledMonitors } from '../monitors/troubled.ts'
 import type { Tables } from '../tables.ts'
 
-export type CustomerSummaryRow = Pick<Tables['customers'], 'id' | 'name' | 'external_id' | 'suspended_at'> & {
+export type CustomerSummaryRow = Pick<
+  Tables['customers'],
+  'id' | 'name' | 'external_id' | 'time_zone' | 'suspended_at'
+> & {
   monitors: number
   /** That of its worst monitor. One past the last status if it has no monitor. */
   place: number
@@ -41,7 +44,7 @@ export async function listCustomerSummaries(
       select customer_id, count(*) as warnings from findings
       where closed_at is null and ${ofCustomer(sql, whose)} group by 1)
     select * from (
-      select customers.id, name, external_id, suspended_at, coalesce(n.monitors, 0) as monitors,
+      select customers.id, name, external_id, time_zone, suspended_at, coalesce(n.monitors, 0) as monitors,
         coalesce(t.place, case when coalesce(n.monitors, 0) = 0 then ${placeOf('up') + 1}::int
           when t.paused = n.monitors then ${paused}::int else ${placeOf('up')}::int end) as place,
         coalesce(t.incidents, 0) as open_incidents, coalesce(w.warnings, 0) as open_warnings

@@ -92,7 +92,7 @@ export function search(sql: Sql, whose: Whose, { typed, words }: Wanted): Promis
       union all select 'monitor', row_number() over (), customer_id, id, name, detail from monitor
       union all select 'contact', row_number() over (), * from contact)
     select f.type, f.id, f.name, f.detail, f.customer_id, coalesce(c.name, ${teamName}) as customer_name,
-      coalesce(c.created_at, now()) as customer_ms
+      coalesce(c.created_at, now()) as customer_ms, coalesce(c.time_zone, 'UTC') as customer_time_zone
     -- The team has no row until it has something of its own.
     from found f left join customers c on c.id = f.customer_id
     where (c.id is not null and c.deleted_at is null) or f.customer_id = ${teamId} order by f.place`

@@ -69,7 +69,7 @@ export function CustomerHome({ id }: { id: string }) {
       </PagedList>
       <OneCustomer
         id={id}
-        asked={{ month: lastReportMonth(Date.parse(customer.created_at), now) }}
+        asked={{ month: lastReportMonth(Date.parse(customer.created_at), now, customer.time_zone) }}
         tools={link('#/reports', 'Show reports')}
       />
     </main>

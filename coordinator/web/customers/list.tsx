@@ -17,7 +17,8 @@ import { useCustomers } from '../state/lists.ts'
 import { usableLabel, versionOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { standingMark } from '../text/verdicts.ts'
-import { uptimeDays, useUptimes } from './uptimes.ts'
+import { uptimeDays } from './uptime-query.ts'
+import { useUptimes } from './uptimes.ts'
 
 export function CustomerList() {
   const { route, state, mayAct } = useSession()
@@ -49,7 +50,7 @@ export function CustomerList() {
 }
 
 function Customers({ rows, isPartial }: { rows: CustomerSummary[]; isPartial: boolean }) {
-  const uptimes = useUptimes(rows.map(byId))
+  const uptimes = useUptimes(rows)
   const uptime: Column<CustomerSummary> = {
     label: `Uptime, ${uptimeDays} d`,
     isFigure: true,

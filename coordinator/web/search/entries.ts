@@ -102,11 +102,12 @@ function entryOf(result: SearchResult, { seesCustomers }: Viewer): Entry {
   }
 }
 
-function reportOf({ id, name, customer_since }: SearchResult, { seesCustomers, nowMs }: Viewer): Entry {
-  const month = lastReportMonth(Date.parse(customer_since), nowMs)
+function reportOf(result: SearchResult, { seesCustomers, nowMs }: Viewer): Entry {
+  const { id, name, customer_since, customer_time_zone } = result
+  const month = lastReportMonth(Date.parse(customer_since), nowMs, customer_time_zone)
   return {
     kind: 'Report',
-    title: `Monthly report, ${monthText(month, nowMs)}`,
+    title: `Monthly report, ${monthText(month, nowMs, customer_time_zone)}`,
     note: seesCustomers ? name : '',
     href: monthlyReportHref(id, month),
     isFile: true,

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact'
 import { amount } from '../../core/text/numbers.ts'
-import { addMonths } from '../../core/time/days.ts'
+import { addMonths, monthAt } from '../../core/time/days.ts'
 import {
   doubtText,
   lengthText,
@@ -21,8 +21,10 @@ import { Select } from '../parts/select.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
-import { lastReportMonth, monthOf, monthText } from '../state/report-month.ts'
+import { lastReportMonth, monthText } from '../state/report-month.ts'
 import { useSession } from '../state/session.tsx'
+import { browserZone } from '../text/time.ts'
+import { SendToMe } from './report-mail-preview.tsx'
 
 const monthsOffered = 36
 const range = 'range'
@@ -32,6 +34,11 @@ export function MonthlyReportsPage() {
   const customers = useCustomers()
   const now = useNow()
   const { first_day, last_day, customer } = route.params
+  const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
+  const customerId = me.customer_id ?? customer ?? customers[0]?.id
+  // The table of all customers has one month, which each of them has in its own time zone.
+  const zone =
+    (isOfAll ? undefined : customers.find(({ id }) => id === customerId)?.time_zone) ?? browserZone()
   const isOwn = (id: string) => (customer ?? id) === id
   // The oldest monitor is known only if all are loaded. None is older than its customer.
   const beginnings =
@@ -39,14 +46,14 @@ export function MonthlyReportsPage() {
       ? [...state.monitors.values()].filter(({ customer_id }) => isOwn(customer_id))
       : customers.filter(({ id }) => isOwn(id))
   const sinceMs = beginnings.reduce((first, { created_at }) => Math.min(first, Date.parse(created_at)), now)
-  const month = route.params.month ?? lastReportMonth(customers.rest ? 0 : sinceMs, now)
+  const month = route.params.month ?? lastReportMonth(customers.rest ? 0 : sinceMs, now, zone)
   const asked = month === range ? { first_day, last_day } : { month }
-  const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(monthOf(now), -n)).map((id) => ({
-    id,
-    name: monthText(id, now),
-  }))
-  const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
-  const customerId = me.customer_id ?? customer ?? customers[0]?.id
+  const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(monthAt(zone, now), -n)).map(
+    (id) => ({
+      id,
+      name: monthText(id, now, zone),
+    }),
+  )
   return (
     <Page title="Monthly reports" about="Uptime, delivery times and incidents for a month or other period.">
       <div class="filters">
@@ -98,6 +105,7 @@ export function OneCustomer({ id, asked, tools }: { id: string; asked: Params; t
             </a>
           </div>
           <p class="quiet">For a PDF, open the report and print it.</p>
+          {asked.month && <SendToMe key={path} id={id} month={asked.month} />}
         </Panel>
       )}
     </Loaded>

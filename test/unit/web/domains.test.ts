@@ -78,11 +78,22 @@ test('the headline is not green while monitors are down during maintenance', () 
 })
 
 test('the last report is that of the month before, except in a first month', () => {
-  expect(lastReportMonth(Date.UTC(2026, 9, 15), nightMs)).toBe('2026-10')
-  expect(lastReportMonth(Date.UTC(2026, 10, 15), nightMs)).toBe('2026-11')
+  expect(lastReportMonth(Date.UTC(2026, 9, 15), nightMs, 'UTC')).toBe('2026-10')
+  expect(lastReportMonth(Date.UTC(2026, 10, 15), nightMs, 'UTC')).toBe('2026-11')
 })
 
-const owner = { customer_id: 'c1', customer_name: 'Acme', customer_since: '2026-01-05T00:00:00Z' }
+test("the last report's month has ended in the customer's time zone", () => {
+  const monthIn = (zone: string, now: string) => lastReportMonth(0, Date.parse(now), zone)
+  expect(monthIn('Australia/Sydney', '2026-11-30T20:00Z')).toBe('2026-11')
+  expect(monthIn('America/Los_Angeles', '2026-12-01T02:00Z')).toBe('2026-10')
+})
+
+const owner = {
+  customer_id: 'c1',
+  customer_name: 'Acme',
+  customer_since: '2026-01-05T00:00:00Z',
+  customer_time_zone: 'UTC',
+}
 const found: SearchResult[] = [
   { ...owner, type: 'domain', id: 'd1', name: 'xn--bcher-kva.example', detail: null },
   { ...owner, type: 'customer', id: 'c1', name: 'Acme', detail: 'xn--bcher-kva.example' },

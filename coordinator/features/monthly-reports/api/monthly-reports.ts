@@ -28,9 +28,11 @@ import { usageOf } from '../flow/usage.ts'
 import { findReportCustomer, listReportCustomers } from '../store/customers.ts'
 
 /** Per customer, because a large report takes seconds. Operator keys have only the general rate limit. */
-const customerRate = { burst: 30, perSecond: 1 / 10 }
+export const customerRate = { burst: 30, perSecond: 1 / 10 }
 /** The largest offset of any time zone ahead of UTC. */
 const aheadMsMax = 14 * hourMs
+/** The time zone in which a day ends last. */
+const lastZone = 'Etc/GMT+12'
 const csvRowsAtOnce = 200
 
 export function registerMonthlyReports(app: ApiServer, context: RouteContext): void {
@@ -46,12 +48,14 @@ export function registerMonthlyReports(app: ApiServer, context: RouteContext): v
     response: { 200: listOf(CustomerUsage) },
   }
   app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
-    const days = daysOf(query, 'UTC', await context.database.nowMs())
+    const nowMs = await context.database.nowMs()
+    const days = daysOf(query, 'UTC', nowMs)
     // One task for each page, so that the CSV of any number of customers stays within the time limit.
     const task = { module: import.meta.url, run: usagePage }
     const pageAt: PageAt = (paging) =>
       context.heavyWork.run({ owner: 'operator', name: 'GET /v1/reports' }, task, () => ({
-        days,
+        asked: { ...query },
+        nowMs,
         paging,
         ids: query.ids?.split(/, ?/),
       }))
@@ -100,15 +104,17 @@ const send = (reply: FastifyReply, headers: Record<string, string>, body: string
 const sendCsv = (reply: FastifyReply, name: string, body: string | Readable): never =>
   send(reply, { 'content-type': csvType, 'content-disposition': `attachment; filename="${name}.csv"` }, body)
 
-function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, nowMs: number): Days {
+export function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, nowMs: number): Days {
   if (month !== undefined && (first_day ?? last_day) !== undefined)
     throw fieldError('month', 'cannot be combined with first_day or last_day')
   if (first_day === undefined && last_day !== undefined)
     throw fieldError('first_day', 'is required with last_day')
+  // It may be tomorrow already for another customer in the same table.
+  const today = dateAt(timeZone, nowMs)
   const days =
     first_day === undefined
       ? daysOfMonth(month ?? addMonths(monthAt(timeZone, nowMs), -1))
-      : { first_day, last_day: last_day ?? dateAt(timeZone, nowMs) }
+      : { first_day, last_day: last_day ?? (first_day > today ? first_day : today) }
   const asked = month === undefined ? 'first_day' : 'month'
   if (days.first_day > dateAt('UTC', nowMs + aheadMsMax)) throw fieldError(asked, 'must not be in the future')
   if (days.first_day < '2000') throw fieldError(asked, 'must not be before the year 2000')
@@ -122,14 +128,23 @@ type PageAt = (paging: Paging) => ReturnType<typeof usagePage>
 
 export async function usagePage(
   context: TaskContext,
-  { days, paging, ids }: { days: Days; paging: Paging; ids: string[] | undefined },
+  {
+    asked,
+    nowMs,
+    paging,
+    ids,
+  }: { asked: AskedDays; nowMs: number; paging: Paging; ids: string[] | undefined },
 ) {
   const readAll: Read = (work) => readHistory(context, null, work)
-  const customers = await readAll((sql) =>
-    listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax, ids),
-  )
+  const sinceMs = Date.parse(daysOf(asked, lastZone, nowMs).first_day) - aheadMsMax
+  const customers = await readAll((sql) => listReportCustomers(sql, paging, sinceMs, ids))
   const { data, next_cursor } = pageOf(customers, paging.limit, (customer) => customer)
-  return { data: await usageOf(readAll, data, days), next_cursor }
+  const rows: CustomerUsage[] = []
+  // Today and the last complete month, which are the defaults, depend on the time zone.
+  for (const [zone, theirs] of Map.groupBy(data, ({ time_zone }) => time_zone))
+    rows.push(...(await usageOf(readAll, theirs, daysOf(asked, zone, nowMs))))
+  const byId = Map.groupBy(rows, ({ customer_id }) => customer_id)
+  return { data: data.flatMap(({ id }) => byId.get(id) ?? []), next_cursor }
 }
 
 async function* usageAsCsv(pageAt: PageAt): AsyncGenerator<string> {

@@ -56,22 +56,25 @@ export const reportMailQueue = (context: Context): Queue<ClaimedMail> => ({
   },
 })
 
+export const responseOf = (said: string, settings: Context['settings']): string =>
+  fitToStore(hideSecrets(said, email, { kind: 'email', address: '' }, { link: null }, settings))
+
 async function record(
   { database, logger, settings }: Context,
   claimed: ClaimedMail,
   { outcome, said }: Sent,
 ): Promise<void> {
   const state = stateAfter(outcome, claimed.waited_ms)
-  const response = fitToStore(
-    hideSecrets(said, email, { kind: 'email', address: '' }, { link: null }, settings),
-  )
+  const response = responseOf(said, settings)
   await recordMail(database.system, claimed, state, response)
   const facts = { customer_id: claimed.customer_id, month: claimed.month, state, response }
   if (state === 'sent') logger.info(facts, 'a monthly report was sent')
   else logger.warn(facts, 'a monthly report was not sent')
 }
 
-type Wanted = ClaimedMail & { from: Parameters<typeof reportMail>[2] }
+type Wanted = Pick<ClaimedMail, 'customer_id' | 'month' | 'recipients'> & {
+  from: Parameters<typeof reportMail>[2]
+}
 
 export async function writeMail(
   { database }: TaskContext,
@@ -87,6 +90,8 @@ export async function writeMail(
   return reportMail(report, await readBranding(database.system), from, recipients)
 }
 
+export const mailTask = { module: import.meta.url, run: writeMail }
+
 async function attempt(
   { database, heavyWork, runtime, settings: { smtp } }: Context,
   claimed: ClaimedMail,
@@ -95,8 +100,7 @@ async function attempt(
     return { outcome: 'refused', said: 'the customer no longer has recipients' }
   if (smtp === null) return noAccount
   const turn = { owner: claimed.customer_id, name: 'monthly report' }
-  const task = { module: import.meta.url, run: writeMail }
-  const mail = await heavyWork.run(turn, task, () => ({ ...claimed, from: smtp.from }))
+  const mail = await heavyWork.run(turn, mailTask, () => ({ ...claimed, from: smtp.from }))
   // Record the attempt first, so that no other coordinator sends the report again if this one crashes.
   const isOurs = await recordMail(database.system, claimed, 'unknown', 'no response was recorded')
   return isOurs

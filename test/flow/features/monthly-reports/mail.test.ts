@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
 import { SMTPServer } from 'smtp-server'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { addMonths, monthAt } from '../../../../coordinator/core/time/days.ts'
 import { mailDueMs } from '../../../../coordinator/features/monthly-reports/core/mail.ts'
 import {
@@ -13,6 +13,7 @@ import {
 } from '../../../../coordinator/features/monthly-reports/flow/queues.ts'
 import { startTestApi, type TestApi } from '../../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../../support/coordinator/heavy-work.ts'
+import { addPerson } from '../../../support/coordinator/people.ts'
 import { contextOf, nextOf } from '../../../support/coordinator/queues.ts'
 import { testSettings } from '../../../support/coordinator/settings.ts'
 
@@ -121,4 +122,47 @@ test('recipients who are removed and added later do not get the months in betwee
     await api.operator('PATCH', `/v1/customers/${id}`, { report_recipients })
   await work()
   expect(messages).toEqual([])
+})
+
+describe('Send it to me', () => {
+  const send = (ask: TestApi['operator'], body = { month }, headers = {}) =>
+    ask('POST', `/v1/reports/${id}/send-to-me`, body, headers)
+  const header = (message = '', name: string) => new RegExp(`^${name}:\\s+(.*)$`, 'm').exec(message)?.[1]
+
+  test("sends the operator the same e-mail, and the customer's still follows", async () => {
+    const ann = await addPerson(api, api.operator, { scope: 'operator' })
+    const once = { 'idempotency-key': 'preview' }
+    expect((await send(ann.ask, { month }, once)).body).toMatchObject({
+      address: ann.email,
+      outcome: 'accepted',
+    })
+    await send(ann.ask, { month }, once)
+    expect([messages.length, (await shown()).mail_state]).toEqual([1, null])
+    await endMonth()
+    await work()
+    const [preview, real] = messages
+    expect(messages.map((one) => header(one, 'To'))).toEqual([
+      ann.email,
+      'it@acme.example, boss@acme.example',
+    ])
+    expect(header(preview, 'Message-ID')).not.toBe(header(real, 'Message-ID'))
+    for (const name of ['From', 'Subject']) expect(header(preview, name)).toBe(header(real, name))
+    expect(preview).toContain(`filename=report-${month}.html`)
+    answer = reject(554)
+    expect((await send(ann.ask)).body).toMatchObject({ response: expect.stringContaining('554') })
+  })
+
+  test('is closed to customers, limited, and says what is missing', async () => {
+    const detail = async (body = { month }) => (await send(api.operator, body)).body.detail
+    expect((await send((await api.customer('Curious')).ask)).status).toBe(403)
+    expect(await detail({ month: '2999-01' })).toContain('future')
+    expect(await detail()).toContain('has no e-mail address')
+    const operator_destinations = [{ kind: 'email', address: 'noc@provider.example' }]
+    await api.operator('PATCH', '/v1/settings', { operator_destinations })
+    expect((await send(api.operator)).body.address).toBe('noc@provider.example')
+    const many = await Promise.all(Array.from({ length: 33 }, () => send(api.operator)))
+    expect(many.map(({ status }) => status)).toContain(429)
+    await api.operator('PATCH', '/v1/settings', { smtp: null, operator_destinations: [] })
+    expect(await detail()).toContain('no account for alert e-mails')
+  })
 })
