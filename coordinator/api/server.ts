@@ -64,6 +64,7 @@ import { forwardHeavyRoutes } from './forward.ts'
 import { createFramework } from './framework.ts'
 import { registerHeavyPublicRoutes, registerHeavyResources } from './heavy-resources.ts'
 import { registerAvailability } from './history/availability.ts'
+import { registerCorrections } from './history/corrections.ts'
 import { registerHistory } from './history/history.ts'
 import { registerLegs } from './history/legs.ts'
 import { registerResults } from './history/results.ts'
@@ -225,6 +226,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerQueueHistory(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)
+  registerCorrections(app, context)
   registerQuorum(app, context)
   registerLadder(app, context)
   registerDrills(app, context)

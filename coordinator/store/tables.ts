@@ -175,6 +175,15 @@ export type Tables = {
     started_at: number
     seen_at: number
   }
+  corrections: {
+    customer_id: string
+    id: string
+    monitor_id: string
+    incident_id: string | null
+    starts_at: number | null
+    ends_at: number | null
+    is_outage: boolean
+  }
   customer_actions: {
     customer_id: string
     action: 'pause' | 'resume' | 'delete' | 'suspend' | 'unsuspend'

@@ -9,7 +9,7 @@ import { findIncidents } from '../../store/incidents/incidents.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { acknowledgeAs } from './acknowledge.ts'
-import { showIncident } from './incident-view.ts'
+import { showIncidents } from './incident-view.ts'
 
 const IncidentIds = query({
   ids: Type.Array(IncidentId, { minItems: 1, maxItems: groupMax, description: 'The incidents' }),
@@ -41,7 +41,7 @@ export function registerIncidentGroups(app: ApiServer, context: ApiContext): voi
       for (const incident of ids.map((id) => found(known.get(id), 'incident')))
         if (await acknowledgeAs(tx, incident, identity))
           await audit(tx, identity, 'incident.acknowledge', incident)
-      return { data: (await read()).map(showIncident) }
+      return { data: await showIncidents(tx.sql, identity.customer_id, await read()) }
     }),
   )
 }

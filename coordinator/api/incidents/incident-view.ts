@@ -6,8 +6,12 @@ import { outageBounds, outageFields, outageOf } from '../../core/history/outage.
 import { publicCause } from '../../core/incidents/cause.ts'
 import { shownCodeOf } from '../../core/incidents/shown-code.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { findCorrections } from '../../store/history/corrections.ts'
 import { outageTimesOf, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { showLocation, showQuorum } from '../evaluation/quorum-view.ts'
+import { showCorrection } from '../history/corrections.ts'
 import { isoOrNull } from '../views.ts'
 
 function showOutage(row: ReadIncident) {
@@ -48,7 +52,7 @@ function plainMembers({
   return plain
 }
 
-export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
+export const showIncident = (row: ReadIncident): Omit<Static<typeof Incident>, 'correction'> => ({
   ...plainMembers(row),
   team: showTeam(row),
   since_at: isoTime(row.since_at),
@@ -62,3 +66,15 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   quorum: row.quorum && showQuorum(row.quorum),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),
 })
+
+/** Only an incident that has ended can have a correction, so open ones cost no statement. */
+export async function showIncidents(
+  sql: Sql,
+  whose: Whose,
+  rows: readonly ReadIncident[],
+): Promise<Static<typeof Incident>[]> {
+  const ended = rows.filter(({ resolved_at }) => resolved_at !== null).map(({ id }) => id)
+  const corrections = await findCorrections(sql, whose, 'incident_id', ended)
+  const byIncident = new Map(corrections.map((one) => [one.incident_id, showCorrection(one)]))
+  return rows.map((row) => ({ ...showIncident(row), correction: byIncident.get(row.id) ?? null }))
+}

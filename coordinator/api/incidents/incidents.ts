@@ -23,7 +23,7 @@ import { audit, type Tx } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Whose } from '../../store/db/listing.ts'
+import { only, type Whose } from '../../store/db/listing.ts'
 import { certificateMonitorsMax, listCertificateSightings } from '../../store/incidents/certificates.ts'
 import {
   findIncident,
@@ -38,7 +38,7 @@ import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
 import { domainFilter } from '../monitors/monitor-lists.ts'
 import { registerAccount } from './account.ts'
 import { acknowledgeAs } from './acknowledge.ts'
-import { showIncident } from './incident-view.ts'
+import { showIncidents } from './incident-view.ts'
 
 const IncidentQuery = query({
   ...OwnedListQuery.properties,
@@ -84,8 +84,9 @@ function addReads(app: ApiServer, context: ApiContext): void {
       return showList(
         context,
         request,
-        (sql, whose, paging) => listIncidents(sql, whose, filter, paging),
-        showIncident,
+        async (sql, whose, paging) =>
+          showIncidents(sql, request.identity.customer_id, await listIncidents(sql, whose, filter, paging)),
+        (incident) => incident,
       )
     },
   )
@@ -104,7 +105,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
     },
     async (request) => {
       const whose = request.identity.customer_id
-      return showIncident(await read(context, whose, (sql) => known(sql, whose, request.params.id)))
+      return read(context, whose, (sql) => shown(sql, whose, request.params.id))
     },
   )
 
@@ -173,7 +174,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
           const incident = await known(tx.sql, identity.customer_id, request.params.id)
           await act(tx, incident, identity)
           await audit(tx, identity, `incident.${verb}`, incident)
-          return showIncident(await known(tx.sql, identity.customer_id, incident.id))
+          return shown(tx.sql, identity.customer_id, incident.id)
         }),
     )
   add(
@@ -194,3 +195,6 @@ function addChanges(app: ApiServer, context: ApiContext): void {
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<ReadIncident> =>
   found(await findIncident(sql, whose, id), 'incident')
+
+const shown = async (sql: Sql, whose: Whose, id: string) =>
+  only(await showIncidents(sql, whose, [await known(sql, whose, id)]))

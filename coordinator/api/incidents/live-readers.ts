@@ -11,7 +11,7 @@ import { findWarnings } from '../../store/warnings/rows.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showNotification, showProbe, showResult } from '../views.ts'
 import { showWarning } from '../warnings/warning-view.ts'
-import { showIncident } from './incident-view.ts'
+import { showIncidents } from './incident-view.ts'
 import type { LiveEvent, LiveKind, LiveReader } from './live.ts'
 
 const idsOf = (events: LiveEvent[]): string[] => events.map((event) => event.id)
@@ -28,7 +28,8 @@ export const liveReaders = (installation: ReadInstallation): Record<LiveKind, Li
     const behind = await installation()
     return await mapInTurns(await findMonitors(sql, whose, idsOf(events)), (row) => showMonitor(row, behind))
   },
-  incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
+  incident: async (sql, whose, events) =>
+    showIncidents(sql, whose, await findIncidents(sql, whose, idsOf(events))),
   page: async (sql, whose, events) =>
     (await findNotifications(sql, whose, idsOf(events))).map(showNotification),
   // Released clients rely on the subject that each of these events has.

@@ -24,6 +24,7 @@ const tags = {
   monitors: 'What is monitored: round trips, mailbox checks, and SMTP, IMAP and POP3 service checks',
   'mail-systems': 'Named groups of monitors, such as the services of one mail server',
   incidents: 'Outages, each with a start, an end, a short code and an event log',
+  corrections: "An operator's rulings on whether a past incident, or a period of lost mail, was an outage",
   findings: 'Warnings: problems that need attention but are not outages',
   domains: 'Deliverability checks of the mail domains that monitors send to',
   'report-domains': 'The DMARC and TLS reports that other providers send about a domain',

@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { endings } from '../../core/notifications/alert.ts'
 import { IncidentLocation, Quorum } from '../evaluation/quorum.ts'
+import { Correction } from '../history/corrections.ts'
 import { Place } from '../history/results.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -159,6 +160,9 @@ export const Incident = Type.Object({
       'confirm an outage',
     false,
   ),
+  correction: Type.Union([Correction, Type.Null()], {
+    description: "The operator's correction, which uptime follows. The other fields stay as they were",
+  }),
 })
 
 export const CertificateChange = Type.Object({

@@ -4,7 +4,7 @@ import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorRules } from '../evaluation/evidence.ts'
 import type { TestWithVerdict } from '../evaluation/verdict.ts'
 import { possibleSpansOf } from '../history/availability.ts'
-import type { Past } from '../history/gaps.ts'
+import type { CorrectedPast } from '../history/corrections.ts'
 import { classify } from '../incidents/failure-table.ts'
 import type { Server } from '../monitors/servers.ts'
 import type { Span } from '../time/spans.ts'
@@ -41,13 +41,13 @@ export function statusOfTimeout(
   return verdict === 'fail' ? 'awaited' : 'excluded'
 }
 
-/** The times in which missing mail is expected, or is reported as an incident. */
-export const excludedSpans = (past: Past): Span[] => [
+/** The times in which missing mail is expected, or is reported as an incident, even a corrected one. */
+export const excludedSpans = (past: CorrectedPast): Span[] => [
   { start_ms: 0, end_ms: past.watched_since_ms ?? Number.POSITIVE_INFINITY },
   ...past.pending_again,
   ...past.paused,
   ...past.maintenance,
-  ...past.incidents.flatMap(possibleSpansOf),
+  ...past.recorded.flatMap(possibleSpansOf),
 ]
 
 export const isDuring = (spans: readonly Span[], atMs: number): boolean =>

@@ -1,4 +1,5 @@
 /** A period's history without its tests, in a fixed number of statements for any number of monitors. */
+import { type CorrectedPast, type Correction, withCorrections } from '../../core/history/corrections.ts'
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
@@ -10,6 +11,7 @@ import { windowsBetween } from '../monitors/maintenance.ts'
 import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
 import { pendingAgain } from '../monitors/targets.ts'
 import type { Tables } from '../tables.ts'
+import { correctionsOfMonitor } from './corrections.ts'
 import { readCoverage } from './coverage.ts'
 import { lostSpans } from './lost-time.ts'
 import { incidentsBetween, incidentsMax } from './outages.ts'
@@ -20,6 +22,7 @@ type Present = MonitorKey &
     watched_since_ms: number | null
     now_ms: number
     lost: Span[]
+    corrections: Correction[]
   }
 
 export type MaintenanceOf = (monitor: MonitorKey) => Span[]
@@ -30,11 +33,11 @@ export async function readPasts(
   keys: readonly MonitorKey[],
   period: Span,
   maintenance?: MaintenanceOf,
-): Promise<Map<string, Past>> {
+): Promise<Map<string, CorrectedPast>> {
   const { start_ms, end_ms } = period
   const monitors = await sql<Present[]>`
     select m.customer_id, m.id, own.timeout_s, own.pause, clock_timestamp() as now_ms,
-      ${lostSpans(sql, sql`m.customer_id`, sql`m.id`)} as lost,
+      ${lostSpans(sql, sql`m.customer_id`, sql`m.id`)} as lost, ${correctionsOfMonitor(sql)} as corrections,
       coalesce(s.watched_since, own.was_watched_since) as watched_since_ms
     from ${eachMonitor(sql, keys)} join monitors own using (customer_id, id)
     left join monitor_states s on (s.customer_id, s.monitor_id) = (m.customer_id, m.id)`
@@ -59,11 +62,13 @@ export async function readPasts(
     pending_again: pendingOf(monitor),
     paused: merged([...pausesOf(monitor), { start_ms: monitor.pause?.since_ms ?? end_ms, end_ms }]),
   })
-  return new Map(monitors.map((monitor) => [monitor.id, pastOf(monitor)]))
+  return new Map(
+    monitors.map((monitor) => [monitor.id, withCorrections(pastOf(monitor), monitor.corrections)]),
+  )
 }
 
 /** True if the oldest incidents were not read, so that the uptime would be too high. */
-export const isCutOff = (past: Past): boolean => past.incidents.length >= incidentsMax
+export const isCutOff = (past: CorrectedPast): boolean => past.recorded.length >= incidentsMax
 
 function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (monitor: MonitorKey) => Row[] {
   const groups = Map.groupBy(rows, ({ monitor_id }) => monitor_id)

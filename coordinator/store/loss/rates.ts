@@ -6,6 +6,7 @@ import { sourcesFor } from '../../core/history/sources.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import { isLostMail } from '../history/corrections.ts'
 import { readTested, samplesOf } from '../history/histograms.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
@@ -21,7 +22,7 @@ export async function readLossRates(
   const [lost, history] = await Promise.all([
     sql<Lost[]>`
       select monitor_id, mx, count(*)::int as lost_messages from missing_messages
-      where monitor_id = any(${monitors.map(({ id }) => id)}::uuid[]) and status = 'lost'
+      where monitor_id = any(${monitors.map(({ id }) => id)}::uuid[]) and ${isLostMail(sql)}
         and sent_at >= ${period.start_ms} and sent_at < ${period.end_ms}
       group by monitor_id, mx order by lost_messages desc, mx`,
     sql<{ since_ms: number; until_ms: number; now_ms: number }[]>`

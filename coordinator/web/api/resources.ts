@@ -20,6 +20,7 @@ import type * as drains from '../../contract/fleet/drains.ts'
 import type * as probeRecords from '../../contract/fleet/probe-records.ts'
 import type * as probes from '../../contract/fleet/probes.ts'
 import type * as rollout from '../../contract/fleet/rollout.ts'
+import type * as corrections from '../../contract/history/corrections.ts'
 import type * as history from '../../contract/history/history.ts'
 import type * as legs from '../../contract/history/legs.ts'
 import type * as results from '../../contract/history/results.ts'
@@ -100,6 +101,7 @@ export type History = Static<typeof history.History>
 export type Figures = Omit<History['steps'][number], 'from'>
 export type Gap = History['gaps'][number]
 
+export type Correction = corrections.Correction
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
 export type IncidentLocation = Static<typeof quorum.IncidentLocation>
 export type { Confirmation, Quorum } from '../../contract/evaluation/quorum.ts'

@@ -10,15 +10,15 @@ const spanOf = ({ since_at, resolved_at }: Incident): Span => ({
 
 /**
  * Groups the confirmed incidents that overlap at one server, at the position of the first. Those that ended
- * in different ways stay apart, and so do those in maintenance and the others, because one row could not
- * describe both.
+ * or were corrected in different ways stay apart, and so do those in maintenance and the others, because one
+ * row could not describe both.
  */
 export function byOutage(incidents: readonly Incident[], isInMaintenance: (incident: Incident) => boolean) {
   const groups: (Span & { key: string; members: Incident[] })[] = []
   for (const incident of incidents) {
-    const { id, kind, server, resolved_at, ending } = incident
+    const { id, kind, server, resolved_at, ending, correction } = incident
     const state = resolved_at === null ? isInMaintenance(incident) : ending
-    const key = kind === 'down' && server !== null ? `${server} ${state}` : id
+    const key = kind === 'down' && server !== null ? `${server} ${state} ${correction?.counts_as}` : id
     const { fromMs, toMs } = spanOf(incident)
     const group = groups.findLast((one) => one.key === key && one.fromMs <= toMs && fromMs <= one.toMs)
     if (group === undefined) groups.push({ key, fromMs, toMs, members: [incident] })

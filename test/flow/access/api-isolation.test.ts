@@ -60,7 +60,16 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const reporter = (await ask('POST', '/v1/reporters', { name: `${name} server` })).body
   await api.as(reporter.token)('POST', '/v1/server-reports', serverReport({ host: `mx.${name}.example` }))
   const report = await upload(ask, dmarcXml([], { domain: domain.name }))
+  const lostMs = Date.parse('2025-11-23T12:00:00Z')
+  await api.admin`insert into missing_messages values (${id}, ${monitor.id}, ${monitor.id}, ${lostMs}, null, 'lost')`
+  const lostMail = { monitor_id: monitor.id, from: '2025-11-23T12:00:00Z', to: '2025-11-23T13:00:00Z' }
+  const correction = await api.operator('POST', '/v1/corrections', {
+    ...lostMail,
+    counts_as: 'none',
+    reason: name,
+  })
   const ids = {
+    corrections: correction.body.id,
     'report-domains': report.body.files[0].report_domain_id,
     reporters: reporter.id,
     people: person.id,
@@ -152,7 +161,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||
-      /\/(availability|certificate-changes|counts|history|preview|progress|report-records|time-changes)$/.test(
+      /\/(availability|certificate-changes|counts|history|lost-mail|preview|progress|report-records|time-changes)$/.test(
         url,
       )
     )
@@ -188,6 +197,7 @@ test('list filters cannot select the other customer', async () => {
     'escalation-policies',
     'monitors',
     'incidents',
+    'corrections',
     'findings',
     'domains',
     'report-domains',
@@ -422,6 +432,7 @@ test('even a query without a condition shows a customer only its own rows', asyn
     'mail_systems',
     'status_pages',
     'status_updates',
+    'corrections',
     'sms_tests',
     'reporters',
   ]

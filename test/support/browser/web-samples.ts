@@ -154,6 +154,7 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   diagnosis: null,
   vantages: [],
   every_test_failed: false,
+  correction: null,
   quorum: null,
   ...given,
 })

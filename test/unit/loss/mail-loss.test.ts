@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { MonitorRules } from '../../../coordinator/core/evaluation/evidence.ts'
+import { withCorrections } from '../../../coordinator/core/history/corrections.ts'
 import { startExtraTests } from '../../../coordinator/core/loss/extra-tests.ts'
 import { excludedSpans } from '../../../coordinator/core/loss/messages.ts'
 import { type LossState, reviewLoss } from '../../../coordinator/core/loss/review.ts'
@@ -91,7 +92,7 @@ test.each([
   const { messages } = reviewLoss(
     none,
     rules,
-    { messages: sentMessages('?.x.', gapMs), excluded: excludedSpans(past) },
+    { messages: sentMessages('?.x.', gapMs), excluded: excludedSpans(withCorrections(past, [])) },
     dayMs,
   )
   expect(messages.map(({ status }) => status)).toEqual(['excluded', 'arrived', 'excluded', 'arrived'])

@@ -1,6 +1,7 @@
 /** Reads a report's monitors a few at a time, so that it holds neither a connection nor the CPU for long. */
 import type { Availability } from '../../../core/history/availability.ts'
-import { type Past, uptimeIn } from '../../../core/history/gaps.ts'
+import type { CorrectedPast } from '../../../core/history/corrections.ts'
+import { uptimeIn } from '../../../core/history/gaps.ts'
 import { clipped, type Span } from '../../../core/time/spans.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import { readPastMaintenance, readPasts } from '../../../store/history/past.ts'
@@ -10,7 +11,7 @@ import type { ReportMonitor } from '../store/customers.ts'
 export type Read = <T>(work: (sql: Sql) => Promise<T>) => Promise<T>
 
 /** `lifetime` is the part of the period in which the monitor existed. */
-export type Measured = { monitor: ReportMonitor; lifetime: Span; past: Past; uptime: Availability }
+export type Measured = { monitor: ReportMonitor; lifetime: Span; past: CorrectedPast; uptime: Availability }
 
 const monitorDaysAtOnce = 1500
 const monitorsAtOnce = 50

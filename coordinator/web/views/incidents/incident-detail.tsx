@@ -4,6 +4,7 @@ import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import type { Incident, IncidentEvent } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
+import { CorrectionNote } from '../../parts/correction.tsx'
 import { Fold } from '../../parts/fold.tsx'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
@@ -22,6 +23,7 @@ import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { AccountPanel } from './account.tsx'
 import { DiagnosisPanel } from './diagnosis.tsx'
 import { useIncidentMarks } from './incident-card.tsx'
+import { IncidentCorrection } from './incident-correction.tsx'
 import { LadderPanel } from './ladder.tsx'
 import { QuorumPanel } from './quorum.tsx'
 
@@ -74,8 +76,14 @@ function LoadedIncident({ incident }: { incident: Incident }) {
         </div>
         <div class="head-action">
           <IncidentActions incident={incident} />
+          <IncidentCorrection incident={incident} />
         </div>
       </header>
+      {incident.correction !== null && (
+        <div class="notice tone-idle" role="note">
+          <CorrectionNote correction={incident.correction} />
+        </div>
+      )}
       <AccountPanel incident={incident} />
       <DiagnosisPanel incident={incident} />
       <div class="columns">

@@ -3,6 +3,7 @@ import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useNow } from '../../state/hooks.ts'
+import { correctionText } from '../../text/corrections.ts'
 import { endedMark, incidentSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
@@ -36,6 +37,7 @@ export function IncidentRow({
           </a>{' '}
           <span class="num">{incidentSpan(incident, now)}</span>
           {maintenance !== null && <> · {maintenance.word}</>}
+          {incident.correction !== null && <strong> · {correctionText(incident.correction)}</strong>}
         </p>
         <p class="quiet incident-cause">{incident.cause !== null && asSentence(incident.cause.text)}</p>
         <Acknowledgement incident={incident} />

@@ -12,6 +12,7 @@ import { useNow } from '../../state/hooks.ts'
 import { acknowledgementFor, byOutage } from '../../state/incident-groups.ts'
 import { isInMaintenance, servesSeveral } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
+import { correctionText } from '../../text/corrections.ts'
 import { endedMark, groupSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 import { AcknowledgeAll, groupTitle, Members } from './incident-group.tsx'
@@ -99,6 +100,7 @@ function Status({ incidents, first }: Row) {
       <span class="fact-note num">
         {groupSpan(incidents, useNow(), first.resolved_at === null && maintenance === null)}
       </span>
+      {first.correction !== null && <span class="fact-note strong">{correctionText(first.correction)}</span>}
     </>
   )
 }

@@ -31,6 +31,7 @@ import { ConfirmationPanel, showsConfirmation } from '../incidents/quorum.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
 import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
+import { LostMailPanel } from './lost-mail.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
 import { MonitorActions } from './monitor-actions.tsx'
@@ -210,6 +211,15 @@ function useIncidents(monitor: Monitor) {
 }
 
 function IncidentsTab({ monitor }: { monitor: Monitor }) {
+  return (
+    <>
+      <IncidentsPanel monitor={monitor} />
+      <LostMailPanel monitor={monitor} />
+    </>
+  )
+}
+
+function IncidentsPanel({ monitor }: { monitor: Monitor }) {
   const { incidents, loading, reload } = useIncidents(monitor)
   return (
     <Panel title="Incidents" note={incidents.length > 1 ? incidents.length : undefined}>

@@ -3,6 +3,7 @@ import { calendarDay } from '../../../../common/durations.ts'
 import { measured, several } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Availability, Monitor } from '../../api/resources.ts'
+import { lostMailHref } from '../../links.ts'
 import { TestBar } from '../../parts/test-bar.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { latencyOf } from '../../state/monitor-order.ts'
@@ -35,7 +36,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
           <dt>Uptime, 30 d</dt>
           <dd>{uptimeFigure(summary?.uptime)}</dd>
           {summary?.uptime && <UptimeDetail uptime={summary.uptime} />}
-          {summary?.uptime && <LostMail uptime={summary.uptime} />}
+          {summary?.uptime && <LostMail id={monitor.id} uptime={summary.uptime} />}
         </div>
         <div>
           <dt>{textForKind(labels.duration, kind)}</dt>
@@ -80,7 +81,7 @@ function UptimeDetail({ uptime }: { uptime: Availability }) {
   )
 }
 
-function LostMail({ uptime: { loss_rate, lost_by_mx } }: { uptime: Availability }) {
+function LostMail({ id, uptime: { loss_rate, lost_by_mx } }: { id: string; uptime: Availability }) {
   if (loss_rate === null) return null
   if (loss_rate === 0) return <dd>No mail lost outside outages</dd>
   const hosts = lost_by_mx.map(
@@ -91,7 +92,8 @@ function LostMail({ uptime: { loss_rate, lost_by_mx } }: { uptime: Availability 
     <dd>
       <details>
         <summary class="tone-warn strong">{lossPercent(loss_rate)} of mail lost</summary>
-        Accepted and never seen again, outside outages: {hosts.join(', ')}.
+        Accepted and never seen again, outside outages: {hosts.join(', ')}.{' '}
+        <a href={lostMailHref(id)}>Show when</a>
       </details>
     </dd>
   )
