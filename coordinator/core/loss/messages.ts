@@ -47,7 +47,7 @@ export const excludedSpans = (past: CorrectedPast): Span[] => [
   ...past.pending_again,
   ...past.paused,
   ...past.maintenance,
-  ...past.recorded.flatMap(possibleSpansOf),
+  ...past.recorded.incidents.flatMap(possibleSpansOf),
 ]
 
 export const isDuring = (spans: readonly Span[], atMs: number): boolean =>

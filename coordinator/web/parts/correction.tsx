@@ -9,7 +9,7 @@ import { Confirm } from './dialog.tsx'
 import { Moment } from './time.tsx'
 
 export const CorrectionNote = ({ correction }: { correction: Correction }) => (
-  <div>
+  <div class="correction">
     <p>
       <strong>{correctionText(correction)}.</strong> {correction.reason}
     </p>

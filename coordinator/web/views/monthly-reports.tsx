@@ -4,7 +4,10 @@ import type { ComponentChildren } from 'preact'
 import { amount } from '../../core/text/numbers.ts'
 import { addMonths, monthAt } from '../../core/time/days.ts'
 import {
+  correctionsText,
   doubtText,
+  excludedText,
+  excludedTimes,
   lengthText,
   lossText,
   periodText,
@@ -117,6 +120,8 @@ function Figures({ report }: { report: MonthlyReport }) {
   if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
   const doubt = doubtText(report)
   const loss = lossText(report)
+  const corrected = correctionsText(report)
+  const leftOut = excludedText(report)
   return (
     <>
       <dl class="report-figures num">
@@ -126,8 +131,10 @@ function Figures({ report }: { report: MonthlyReport }) {
         <Figure term="Monitors" value={amount(monitors.length)} />
       </dl>
       <Target of={report} />
+      {corrected && <p>{corrected}</p>}
       {loss && <p class="tone-warn strong">{loss}</p>}
       {doubt && <p class="tone-unsure strong">{doubt}</p>}
+      {leftOut && <p class="quiet">{leftOut}</p>}
     </>
   )
 }
@@ -170,6 +177,19 @@ const figureColumns: Column<CustomerUsage>[] = [
         {one.target_met === false && <Target of={one} />}
       </>
     ),
+  },
+  {
+    label: 'Not counted',
+    isFigure: true,
+    cell({ times }) {
+      const totalS =
+        times === null ? 0 : excludedTimes(times).reduce((sum, [, , lengthS]) => sum + lengthS, 0)
+      return times === null || totalS === 0 ? (
+        '–'
+      ) : (
+        <span title={excludedText(times) ?? ''}>{lengthText(totalS)}</span>
+      )
+    },
   },
   count('Outages', (one) => one.merged_outages),
   count('Monitors', (one) => one.monitors),

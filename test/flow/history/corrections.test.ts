@@ -1,9 +1,10 @@
 /** An operator corrects a known month, and every figure follows. */
+import { parse } from 'csv-parse/sync'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { isoTime } from '../../../common/durations.ts'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addPerson } from '../../support/coordinator/people.ts'
-import { addKnownMonth, at, expected, month, monthEndMs } from '../../support/samples/known-month.ts'
+import { addKnownMonth, at, expected, month, monthEndMs, outages } from '../../support/samples/known-month.ts'
 import { addIncident, addProbe } from '../../support/samples/records.ts'
 
 let api: TestApi
@@ -35,6 +36,9 @@ const lostHour = () => ({ monitor_id: acme.monitor.id, from: iso(lossAt), to: is
 const report = async (query = '') =>
   (await acme.ask('GET', `/v1/reports/${acme.id}?month=${month}${query}`)).body
 
+const incidentRows = async (): Promise<Json[]> =>
+  parse(await report('&format=csv&table=incidents'), { bom: true, columns: true })
+
 /** The report, the billing table and the monitor's own figures must agree. */
 async function figures() {
   const { outages, down_s, lost_messages, uptime } = await report()
@@ -43,6 +47,7 @@ async function figures() {
   expect(own).toMatchObject({ outages, down_max_s: down_s, lost_messages, availability_min: uptime })
   const billed = (await api.operator('GET', `/v1/reports?month=${month}&ids=${acme.id}`)).body.data
   expect(billed).toMatchObject([{ outages, uptime }])
+  expect((await incidentRows()).reduce((sum, row) => sum + Number(row.down_s), 0)).toBe(down_s)
   return { outages, more_down_s: down_s - expected.down_s, lost_messages }
 }
 const asTested = { outages: 3, more_down_s: 0, lost_messages: 4 }
@@ -109,6 +114,16 @@ describe('a period of lost mail', () => {
     expect(await figures()).toEqual(asTested)
   })
 
+  test('that contains an outage makes one outage with it', async () => {
+    const [from = 0, to = 0] = outages[2] ?? []
+    const [test] = await api.admin`
+      insert into missing_messages values (${acme.id}, gen_random_uuid(), ${acme.monitor.id},
+        ${at(from - 10)}, null, 'lost') returning test_id`
+    await correct({ ...lostHour(), from: iso(from - 10), to: iso(to + 10), counts_as: 'outage' })
+    expect(await figures()).toEqual({ ...asTested, more_down_s: 1200 })
+    await api.admin`delete from missing_messages where test_id = ${test?.test_id}`
+  })
+
   test('cannot overlap another', async () => {
     await correct(lostHour())
     expect((await correct({ ...lostHour(), to: iso(lossAt + 700) })).status).toBe(409)
@@ -133,6 +148,27 @@ describe('a period of lost mail', () => {
       body: { errors: [{ field }] },
     }),
   )
+})
+
+test('the report lists each correction of its period, and its reason cannot run as code', async () => {
+  const ann = await addPerson(api, api.operator, { name: 'Ann Lee', scope: 'operator' })
+  await correct({ incident_id: incidents[2], reason: '=1+1 <b>' }, ann.ask)
+  await correct({ ...lostHour(), counts_as: 'outage' }, ann.ask)
+  const { corrections, corrections_total } = await report()
+  expect(corrections_total).toBe(2)
+  expect(corrections).toMatchObject([
+    { incident_id: null, counts_as: 'outage', reason, started_at: iso(lossAt), ended_at: iso(lossAt + 60) },
+    { incident_id: incidents[2], counts_as: 'none' },
+  ])
+  expect((await incidentRows()).filter((row) => row.corrected_to)).toMatchObject([
+    { down_s: '3600', corrected_to: 'outage', correction_reason: reason },
+    { down_s: '0', corrected_to: 'none', correction_reason: "'=1+1 <b>", id: incidents[2] },
+  ])
+  const page = (await api.operator('GET', `/v1/reports/${acme.id}?month=${month}&format=html`)).body
+  expect(page).toMatch(/2 corrections.*<h2>Corrections.*=1\+1 &/s)
+  expect(page).not.toMatch(/<b>|Ann Lee/)
+  const firstWeek = `/v1/reports/${acme.id}?first_day=${month}-01&last_day=${month}-07`
+  expect((await acme.ask('GET', firstWeek)).body.corrections).toEqual([])
 })
 
 test('only an operator corrects, and only its staff see who did', async () => {
