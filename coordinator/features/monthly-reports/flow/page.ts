@@ -89,7 +89,7 @@ function summary(report: MonthlyReport): Html {
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
 ${figure('Outages', amount(merged_outages))}
-${figure(merged_down_s === 0 ? 'Downtime' : 'Downtime, at most', merged_down_s === 0 ? 'None' : lengthText(merged_down_s))}
+${merged_down_s === 0 ? figure('Downtime', 'None') : figure('Downtime, at most', lengthText(merged_down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
