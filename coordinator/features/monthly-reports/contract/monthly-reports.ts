@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { Correction } from '../../../contract/history/corrections.ts'
 import { Availability, MailLoss } from '../../../contract/history/history.ts'
 import { shownIdentifiers } from '../../../contract/labels.ts'
 import { nameSchemas } from '../../../contract/names.ts'
@@ -135,7 +136,7 @@ const Monitor = Type.Object({
 })
 
 const Incident = Type.Object({
-  id: IncidentId,
+  id: field(IncidentId, 'The incident, or the correction that made lost mail an outage'),
   joined_ids: Type.Array(IncidentId, { description: 'Further incidents of this outage, as after a closing' }),
   monitor_id: MonitorId,
   monitor_name,
@@ -156,6 +157,19 @@ const Incident = Type.Object({
   is_upper_bound: field(Truth, 'Whether passed tests show that it cannot have been longer', true),
   down_s: field(Num, 'The part of it that counts as downtime in this report', 3332),
   acknowledged_after_s: field(orNull(Num), 'From its confirmation to the acknowledgement; null for none', 95),
+})
+
+const { id, incident_id, counts_as, reason, created_at } = Correction.properties
+const ReportCorrection = Type.Object({
+  id,
+  monitor_id: MonitorId,
+  monitor_name,
+  incident_id,
+  started_at: field(Time, 'The start of the incident, or of the period of lost mail', at('14:40:00.000')),
+  ended_at: field(Time, 'Its end', at('15:35:32.000')),
+  counts_as,
+  reason,
+  created_at,
 })
 
 const Maintenance = Type.Object({
@@ -203,6 +217,10 @@ export const MonthlyReport = Type.Object({
     description: `One for each outage, oldest first; of more than ${incidents}, the longest`,
   }),
   incidents_total: field(Int, 'How many incidents there were', 1),
+  corrections: Type.Array(ReportCorrection, {
+    description: `The first ${incidents} of the operator's corrections, which all figures follow`,
+  }),
+  corrections_total: field(Int, 'How many corrections concern the period', 1),
   maintenance: Type.Array(Maintenance, { description: `The first ${listed} maintenance periods` }),
   reported_domains: Type.Array(ReportedDomain, {
     description: `What DMARC and TLS reports say about the busiest ${domains} domains, by UTC days`,
@@ -246,6 +264,7 @@ nameSchemas({
   ReportMailSystem: MailSystem,
   ReportMonitor: Monitor,
   ReportIncident: Incident,
+  ReportCorrection,
   ReportMaintenance: Maintenance,
   ReportWarning: Warning,
   ReportedDomain,

@@ -75,6 +75,11 @@ export function unlistedDowntime({ monitors, incidents }: Listed) {
   })
 }
 
+export const correctionsText = ({ corrections_total }: { corrections_total: number }): string | null =>
+  corrections_total === 0
+    ? null
+    : `These figures include ${several(corrections_total, 'correction')} by the operator.`
+
 /** Uptime does not show it, because other messages arrived in between. */
 export const lossText = ({ lost_messages }: { lost_messages: number }): string | null =>
   lost_messages === 0

@@ -23,6 +23,7 @@ import { outagesIn } from '../core/incidents.ts'
 import { monthlyReportLimits } from '../core/limits.ts'
 import { mergedOutages, uptimeOfAll } from '../core/uptime.ts'
 import { type MonthlyReportCustomer, monitorsDuring, type ReportMonitor } from '../store/customers.ts'
+import { readCorrections } from './corrections.ts'
 import { DailyDurations, timesOf } from './durations.ts'
 import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
@@ -110,6 +111,7 @@ export async function buildMonthlyReport(
     mail_systems: mailSystemsOf(all),
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
     ...incidentsOf(all, now_ms),
+    ...(await readCorrections(read, id, all)),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
     ...(await read((sql) => readReportedDomains(sql, id, days))),
     findings: await read((sql) => readWarnings(sql, id)),

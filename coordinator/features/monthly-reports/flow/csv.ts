@@ -16,7 +16,7 @@ const columns = {
   ),
   incidents: names(
     'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +
-      'confirmed cause id closed is_upper_bound',
+      'confirmed cause id closed is_upper_bound corrected_to correction_reason',
   ),
   customers: names(
     'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +
@@ -47,10 +47,33 @@ const withPercent = <Row extends { uptime: number | null }>(row: Row) => ({
 const unlisted = (report: MonthlyReport) =>
   unlistedDowntime(report).map(({ monitor_name, what, down_s }) => ({ monitor_name, cause: what, down_s }))
 
+/** A correction is in the row of its outage or, where there is none, in a row without downtime. */
+function withCorrections({ incidents, corrections }: MonthlyReport) {
+  const noted = corrections.map(
+    ({ id, incident_id, monitor_name, started_at, ended_at, counts_as, reason }) => ({
+      id: incident_id ?? id,
+      monitor_name,
+      started_at,
+      ended_at,
+      down_s: 0,
+      corrected_to: counts_as,
+      correction_reason: reason,
+    }),
+  )
+  const byId = new Map(noted.map((one) => [one.id, one]))
+  const listed = new Set(incidents.map(({ id }) => id))
+  return [
+    ...incidents.map((one) => ({ ...byId.get(one.id), ...one })),
+    ...noted.filter(({ id }) => !listed.has(id)),
+  ]
+}
+
 export function reportCsv(report: MonthlyReport, table: 'monitors' | 'incidents'): string {
   const { customer_name, first_day, last_day, uptime_target_percent } = report
   const rows =
-    table === 'monitors' ? report.monitors.map(withPercent) : [...report.incidents, ...unlisted(report)]
+    table === 'monitors'
+      ? report.monitors.map(withPercent)
+      : [...withCorrections(report), ...unlisted(report)]
   const shared = { customer_name, first_day, last_day, uptime_target_percent }
   return write(
     rows.map((row) => ({ ...shared, ...row })),

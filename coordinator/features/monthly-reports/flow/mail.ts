@@ -5,6 +5,7 @@ import { amount } from '../../../core/text/numbers.ts'
 import type { Branding } from '../../../store/settings/branding.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
 import {
+  correctionsText,
   doubtText,
   downtimeText,
   excludedText,
@@ -35,6 +36,7 @@ export function reportMail(
     lossText(report),
     doubtText(report),
     excludedText(report),
+    correctionsText(report),
     '',
     `The full report is attached. Open ${name}.html in a browser to read it, print it or save it as a PDF.`,
     branding.name && `\n${branding.name}`,

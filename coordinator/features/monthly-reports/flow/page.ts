@@ -9,6 +9,7 @@ import { type Html, html, inlineStyle } from '../../../helpers/html.ts'
 import type { Branding } from '../../../store/settings/branding.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
 import {
+  correctionsText,
   doubtText,
   excludedText,
   excludedTimes,
@@ -19,6 +20,7 @@ import {
   uptimeText,
 } from '../core/text.ts'
 import { chart } from './chart.ts'
+import { correctionsSection } from './corrections.ts'
 import { incidentsSection } from './incidents-section.ts'
 import { lengthOrDash, remark, section, table, withNote } from './tables.ts'
 
@@ -51,6 +53,7 @@ ${monitors(report)}
 ${durations('Delivery time', report.delivery, 'How long a test message took to arrive or return.')}
 ${durations('Server response time', report.response, 'How long a check of SMTP, IMAP or POP3 took.')}
 ${incidentsSection(report)}
+${correctionsSection(report)}
 ${maintenance(report)}
 ${excluded(report)}
 ${reportedDomains(report)}
@@ -74,6 +77,7 @@ function summary(report: MonthlyReport): Html {
   const target = targetText(report)
   const doubt = doubtText(report)
   const loss = lossText(report)
+  const corrected = correctionsText(report)
   const leftOut = excludedText(report)
   const missed = monitors.filter((monitor) => monitor.target_met === false).length
   const ofAll = `${amount(missed)} of ${several(monitors.length, 'monitor')}`
@@ -85,12 +89,13 @@ function summary(report: MonthlyReport): Html {
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
 ${figure('Outages', amount(merged_outages))}
-${figure(merged_down_s === 0 ? 'Downtime' : 'Downtime, at most', merged_down_s === 0 ? 'None' : lengthText(merged_down_s))}
+${merged_down_s === 0 ? figure('Downtime', 'None') : figure('Downtime, at most', lengthText(merged_down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
 ${loss && html`<p class="note">${loss}</p>`}
 ${doubt && html`<p class="note">${doubt}</p>`}
+${corrected && html`<p class="note">${corrected}</p>`}
 ${leftOut && html`<p class="note quiet">${leftOut}</p>`}
 </section>`
 }

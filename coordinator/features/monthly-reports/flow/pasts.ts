@@ -1,6 +1,7 @@
 /** Reads a report's monitors a few at a time, so that it holds neither a connection nor the CPU for long. */
 import type { Availability } from '../../../core/history/availability.ts'
-import { type Past, type PastIncident, uptimeIn } from '../../../core/history/gaps.ts'
+import type { CorrectedPast } from '../../../core/history/corrections.ts'
+import { type PastIncident, uptimeIn } from '../../../core/history/gaps.ts'
 import { clipped, type Span } from '../../../core/time/spans.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import { readPastMaintenance, readPasts } from '../../../store/history/past.ts'
@@ -13,7 +14,7 @@ export type Read = <T>(work: (sql: Sql) => Promise<T>) => Promise<T>
 export type Measured = {
   monitor: ReportMonitor
   lifetime: Span
-  past: Past
+  past: CorrectedPast
   uptime: Availability<PastIncident>
 }
 
