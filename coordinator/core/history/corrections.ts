@@ -1,5 +1,5 @@
 /** Applies an operator's corrections to a monitor's past. The stored incidents and results never change. */
-import type { FailureRun } from '../evaluation/failure-runs.ts'
+import type { FailureRun } from './failure-run.ts'
 import { merged, type Span, without } from '../time/spans.ts'
 import type { Past, PastIncident } from './gaps.ts'
 
