@@ -34,7 +34,7 @@ export const domainByIdHref = (id: string, tab: DomainTab): string =>
   withQuery(`#/domains/${encodeURIComponent(id)}`, { tab })
 export const customerHref = (id: string): string => `#/customers/${encodeURIComponent(id)}`
 /** A file, not a page of the dashboard. */
-export const lostMailHref = (monitorId: string): string =>
+export const failurePeriodsHref = (monitorId: string): string =>
   withQuery(monitorHref(monitorId), { tab: 'outages' })
 export const monthlyReportHref = (customerId: string, month: string): string =>
   withQuery(`./v1/reports/${encodeURIComponent(customerId)}`, { month, format: 'html' })

@@ -2,11 +2,11 @@ import { isoTime } from '../../../common/durations.ts'
 import {
   Correction,
   CorrectionsQuery,
-  LostMailPeriods,
+  FailurePeriods,
   NewCorrection,
 } from '../../contract/history/corrections.ts'
 import { ById, listOf } from '../../contract/schemas.ts'
-import { lossPeriods } from '../../core/loss/periods.ts'
+import { failurePeriods } from '../../core/history/failure-periods.ts'
 import { found } from '../../manage/errors.ts'
 import { correct, undoCorrection } from '../../manage/history/corrections.ts'
 import {
@@ -15,6 +15,7 @@ import {
   listCorrections,
   readLostMail,
 } from '../../store/history/corrections.ts'
+import { readBriefFailures } from '../../store/history/past.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -60,7 +61,7 @@ export function registerCorrections(app: ApiServer, context: ApiContext): void {
   routes.show({ summary: 'Show a correction' }, findCorrection)
   routes.create(
     {
-      summary: 'Correct a past incident or a period of lost mail',
+      summary: 'Correct a past incident, or a period of lost mail or brief failures',
       description:
         'Uptime, reports and status pages follow. The incident and the results stay as they are. It ' +
         'replaces an earlier correction of the same incident or period.',
@@ -70,29 +71,26 @@ export function registerCorrections(app: ApiServer, context: ApiContext): void {
   )
   routes.remove({ summary: 'Undo a correction' }, undoCorrection)
 
-  const ofLostMail = {
+  const ofPeriods = {
     tags,
-    operationId: 'listLostMailPeriods',
-    summary: 'List the periods in which a monitor lost mail',
-    description: `From the newest ${lostMessagesMax} lost messages that no correction covers.`,
+    operationId: 'listFailurePeriods',
+    summary: 'List the lost mail and the brief failures of a monitor',
+    description: `Those that no incident or correction covers, with up to ${lostMessagesMax} lost messages.`,
     params: ById,
     querystring: PeriodQuery,
-    response: { 200: LostMailPeriods },
+    response: { 200: FailurePeriods },
   }
-  app.get('/monitors/:id/lost-mail', { config: { needs: 'read' }, schema: ofLostMail }, (request) => {
+  app.get('/monitors/:id/failure-periods', { config: { needs: 'read' }, schema: ofPeriods }, (request) => {
     const whose = request.identity.customer_id
     return read(context, whose, async (sql) => {
       const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
-      const sentMs = await readLostMail(
-        sql,
-        monitor,
-        periodOf(request.query, monitor.now_ms),
-        lostMessagesMax,
-      )
-      const data = lossPeriods(sentMs, monitor.period_s).map(({ start_ms, end_ms, lost_messages }) => ({
+      const period = periodOf(request.query, monitor.now_ms)
+      const lostMs = await readLostMail(sql, monitor, period, lostMessagesMax)
+      const brief = await readBriefFailures(sql, monitor, period)
+      const data = failurePeriods(lostMs, brief, monitor.period_s).map(({ start_ms, end_ms, ...counts }) => ({
         from: isoTime(start_ms),
-        to: isoTime(end_ms),
-        lost_messages,
+        to: isoTime(Math.min(end_ms, monitor.now_ms)),
+        ...counts,
       }))
       return { data }
     })

@@ -23,7 +23,9 @@ const CountsAs = field(oneOf('outage', 'none'), '`outage`: it is downtime. `none
 
 export const NewCorrection = query({
   incident_id: Type.Optional(field(IncidentId, 'An incident that has ended')),
-  monitor_id: Type.Optional(field(MonitorId, 'Instead of `incident_id`: a monitor that lost mail')),
+  monitor_id: Type.Optional(
+    field(MonitorId, 'Instead of `incident_id`: a monitor that lost mail or failed briefly'),
+  ),
   from: Type.Optional(field(Time, 'With `monitor_id`: the start of the period', at('15:10:00.000'))),
   to: Type.Optional(field(Time, 'With `monitor_id`: its end, in the past', at('16:10:00.000'))),
   counts_as: CountsAs,
@@ -42,8 +44,8 @@ export const Correction = Type.Object({
   id: field(Id, 'The id of the correction', '01a20a41-77c2-7d15-8b0e-52c6f1a9d3e4'),
   customer_id: CustomerId,
   monitor_id: MonitorId,
-  incident_id: field(orNull(IncidentId), 'The incident; null for a period of lost mail'),
-  from: field(orNull(Time), 'The start of the period of lost mail; null for an incident', null),
+  incident_id: field(orNull(IncidentId), 'The incident; null for a period'),
+  from: field(orNull(Time), 'The start of the period; null for an incident', null),
   to: field(orNull(Time), 'Its end; null for an incident', null),
   counts_as: CountsAs,
   reason: field(Text, 'Why', example),
@@ -57,13 +59,14 @@ export const CorrectionsQuery = query({
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
 })
 
-const LostMailPeriod = Type.Object({
-  from: field(Time, 'The minute in which the first lost message was sent', at('15:10:00.000')),
+const FailurePeriod = Type.Object({
+  from: field(Time, 'The minute in which the first of its failed tests started', at('15:10:00.000')),
   to: field(Time, 'The minute after the last one', at('16:10:00.000')),
-  lost_messages: field(Int, 'How many were lost', 4),
+  lost_messages: field(Int, 'How many messages were lost', 4),
+  brief_failures: field(Int, 'How often every test failed, but too briefly for an incident', 0),
 })
-export const LostMailPeriods = Type.Object({
-  data: Type.Array(LostMailPeriod, { description: 'The periods, newest first' }),
+export const FailurePeriods = Type.Object({
+  data: Type.Array(FailurePeriod, { description: 'The periods, newest first' }),
 })
 
-nameSchemas({ Correction, NewCorrection, LostMailPeriod, LostMailPeriods })
+nameSchemas({ Correction, NewCorrection, FailurePeriod, FailurePeriods })

@@ -1,7 +1,7 @@
 /** The inputs and outputs of an evaluation, as plain data. Times are UTC ms. */
 import type { MxAnswer, Outcome } from '../../../common/wire/results.ts'
-import type { FailureDomain } from './failure-domain.ts'
 import type { FailureRun } from '../history/failure-run.ts'
+import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 

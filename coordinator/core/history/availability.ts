@@ -3,9 +3,10 @@
  * quorum lower only its lower end. Maintenance and time of unknown status (pending, unconfirmed or untested)
  * are excluded and reported separately.
  */
-import { type FailureRun, gapsAround } from './failure-run.ts'
+
 import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
 import { type Downtime, downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
+import { type FailureRun, gapsAround } from './failure-run.ts'
 import { longestSpan, outageBounds } from './outage.ts'
 
 /** `down`: the parts of it that count in `down_max_ms`. */

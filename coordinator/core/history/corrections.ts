@@ -1,11 +1,12 @@
 /** Applies an operator's corrections to a monitor's past. The stored incidents and results never change. */
-import type { FailureRun } from './failure-run.ts'
+
 import { merged, type Span, without } from '../time/spans.ts'
+import type { FailureRun } from './failure-run.ts'
 import type { Past, PastIncident } from './gaps.ts'
 
 export type Correction = { id: string; monitor_id: string; is_outage: boolean } & (
-  | { incident_id: string; lost_mail: null }
-  | { incident_id: null; lost_mail: Span }
+  | { incident_id: string; period: null }
+  | { incident_id: null; period: Span }
 )
 
 export type CorrectedPast = Past & {
@@ -21,11 +22,16 @@ export function withCorrections(recorded: Past, corrections: readonly Correction
   const dropped = recorded.incidents.filter(({ id }) => isOutage.get(id) === false)
   const kept = recorded.incidents.filter(({ id }) => isOutage.get(id) !== false)
   const cleared = merged(dropped.map(spanOf))
-  const runs = failures.flatMap((run) => partsOutside(run, cleared, kept))
+  const periods = corrections.flatMap(({ period }) => period ?? [])
+  // A period's correction is about its brief failures, and leaves its incidents alone.
+  const isCorrected = (run: FailureRun) =>
+    periods.some(({ start_ms, end_ms }) => start_ms <= run.since_ms && run.since_ms < end_ms) &&
+    !kept.some((incident) => overlap(spanOf(incident), failingOf(run)))
+  const runs = failures.filter((run) => !isCorrected(run)).flatMap((run) => partsOutside(run, cleared, kept))
   const isRaised = ({ id, kind }: PastIncident) => kind === 'unconfirmed' && isOutage.has(id)
   const raised = kept.filter(isRaised).map((one) => asOutage(one, runs))
-  const added = corrections.flatMap(({ id, monitor_id, is_outage, lost_mail }) =>
-    is_outage && lost_mail !== null ? { ...outageDuring(lost_mail), id, monitor_id, lost } : [],
+  const added = corrections.flatMap(({ id, monitor_id, is_outage, period }) =>
+    is_outage && period !== null ? { ...outageDuring(period), id, monitor_id, lost } : [],
   )
   const own = [...kept.filter((one) => !isRaised(one)), ...raised].map((one) => startAfter(one, cleared))
   return {
@@ -96,7 +102,7 @@ function asOutage(incident: PastIncident, runs: readonly FailureRun[]): PastInci
 
 const outageDuring = ({ start_ms, end_ms }: Span): Omit<PastIncident, 'id' | 'monitor_id'> => ({
   kind: 'down',
-  cause: 'mail was accepted and then lost',
+  cause: 'marked as an outage by the operator',
   // As if tests had passed at both ends, so that it is not shown as possibly longer.
   last_good_ms: start_ms,
   since_ms: start_ms + 1,

@@ -3,8 +3,8 @@
  * figure and list.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import type { FailureRun } from './failure-run.ts'
 import { merged, type Span, without } from '../time/spans.ts'
+import type { FailureRun } from './failure-run.ts'
 import { longestSpan, type OutageTimes, outageBounds, shortestSpan } from './outage.ts'
 
 /** `closed`: it ended without a recovery. */

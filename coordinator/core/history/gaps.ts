@@ -1,9 +1,9 @@
 /** The times in which a monitor was not simply up, each with one reason. */
 import { minuteMs } from '../../../common/durations.ts'
-import type { FailureRun } from './failure-run.ts'
 import { merged, type Span, within, without } from '../time/spans.ts'
 import { type Availability, availability, unobservedSpans } from './availability.ts'
 import { downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
+import type { FailureRun } from './failure-run.ts'
 import { outageOf } from './outage.ts'
 
 /** If several apply, the first is reported. */
@@ -24,6 +24,7 @@ export type PastIncident = Incident & {
   monitor_id: string
   /** It may quote hosts, addresses and server responses. */
   cause: string
+  domain?: string | null
   confirmed_ms: number | null
   /** The first acknowledgement, by the customer or the operator's team. */
   acknowledged_ms: number | null

@@ -7,6 +7,7 @@ import { fullNameOf } from '../../core/notifications/summary.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
 import type { Key } from '../../store/db/batch.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { findCorrections } from '../../store/history/corrections.ts'
 import {
   type AccountEvent,
   type Background,
@@ -26,12 +27,13 @@ export async function readAccount(
 ): Promise<Account | undefined> {
   const incident = await findIncident(sql, reader === 'operator' ? null : key.customer_id, key.id)
   if (incident === undefined) return undefined
-  const [background, events, alerts, neighbors, zone] = await Promise.all([
+  const [background, events, alerts, neighbors, zone, [correction]] = await Promise.all([
     readBackground(sql, incident),
     listAccountEvents(sql, incident),
     listSentAlerts(sql, incident, reader),
     listNeighbors(sql, incident, reader),
     timeZone ?? timeZoneOf(sql, incident.customer_id),
+    findCorrections(sql, incident.customer_id, 'incident_id', [incident.id]),
   ])
   const detailOf = (type: AccountEvent['type']) => events.find((event) => event.type === type)?.detail
   const firstCause = (detailOf('confirmed') ?? detailOf('opened'))?.cause?.text
@@ -60,6 +62,7 @@ export async function readAccount(
       ),
       team_alerted_ms: reader === 'customer' ? incident.team_alerted_at : null,
       acknowledged: acknowledgementsOf(incident, background),
+      correction,
       now_ms: background.now_ms,
     },
     zone,

@@ -1,4 +1,4 @@
-/** An operator marks a past incident, or a period of lost mail, as an outage or as none. */
+/** An operator marks a past incident, or a period of failures without one, as an outage or as none. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewCorrection } from '../../contract/history/corrections.ts'
@@ -16,6 +16,7 @@ import {
   readLostMail,
   type StoredCorrection,
 } from '../../store/history/corrections.ts'
+import { readBriefFailures } from '../../store/history/past.ts'
 import { findIncident } from '../../store/incidents/incidents.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
@@ -77,12 +78,12 @@ async function clearIncident(sql: Sql, incident_id: string, input: NewCorrection
   return { customer_id, monitor_id, incident_id, starts_at: null, ends_at: null }
 }
 
-/** The same for a period of lost mail. */
+/** The same for a period of lost mail or brief failures. */
 async function clearPeriod(sql: Sql, { monitor_id, from, to }: NewCorrection): Promise<Subject> {
   if (monitor_id === undefined)
     throw fieldError('incident_id', 'is required, or else monitor_id, from and to')
   if (from === undefined || to === undefined)
-    throw fieldError(from === undefined ? 'from' : 'to', 'is required for a period of lost mail')
+    throw fieldError(from === undefined ? 'from' : 'to', 'is required with monitor_id')
   const monitor = found(await lockCorrections(sql, monitor_id), 'monitor')
   const period = { start_ms: readTime('from', from), end_ms: readTime('to', to) }
   const { start_ms, end_ms } = period
@@ -99,8 +100,9 @@ async function clearPeriod(sql: Sql, { monitor_id, from, to }: NewCorrection): P
       )
     await deleteCorrection(sql, id)
   }
-  if ((await readLostMail(sql, monitor, period, 1)).length === 0)
-    throw fieldError('from', 'begins a period in which this monitor lost no mail')
+  const hasLostMail = (await readLostMail(sql, monitor, period, 1)).length > 0
+  if (!hasLostMail && (await readBriefFailures(sql, monitor, period)).length === 0)
+    throw fieldError('from', 'begins a period in which this monitor lost no mail and had no brief failure')
   const { customer_id } = monitor
   return { customer_id, monitor_id, incident_id: null, starts_at: start_ms, ends_at: end_ms }
 }

@@ -49,7 +49,7 @@ export const findCorrection = async (
 export const correctionsOfMonitor = (sql: Sql): Part => sql`(
   select coalesce(jsonb_agg(jsonb_build_object(
     'id', c.id, 'monitor_id', c.monitor_id, 'incident_id', c.incident_id, 'is_outage', c.is_outage,
-    'lost_mail', case when c.incident_id is null then jsonb_build_object(
+    'period', case when c.incident_id is null then jsonb_build_object(
       'start_ms', floor(extract(epoch from c.starts_at) * 1000),
       'end_ms', floor(extract(epoch from c.ends_at) * 1000)) end)), '[]')
   from corrections c where c.customer_id = m.customer_id and c.monitor_id = m.id)`

@@ -26,7 +26,7 @@ export function incidentsBetween(
     select i.* from ${eachMonitor(sql, monitors)} cross join lateral (
       select id, monitor_id, kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
         last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
-        first_fail_at as first_fail_ms, shown_from_failure, closed,
+        first_fail_at as first_fail_ms, shown_from_failure, closed, domain,
         cause->>'text' as cause, down_at as confirmed_ms,
         least(acknowledged_at, (select min(e.acknowledged_at) from escalations e
           where e.subject_id = incidents.id))

@@ -1,5 +1,6 @@
 /** A period's history without its tests, in a fixed number of statements for any number of monitors. */
 import { type CorrectedPast, type Correction, withCorrections } from '../../core/history/corrections.ts'
+import { briefFailuresOf } from '../../core/history/failure-periods.ts'
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
@@ -68,6 +69,14 @@ export async function readPasts(
   return new Map(
     monitors.map((monitor) => [monitor.id, withCorrections(pastOf(monitor), monitor.corrections)]),
   )
+}
+
+/** Those that began in the period, and that no correction covers. */
+export async function readBriefFailures(sql: Sql, monitor: MonitorKey, period: Span): Promise<Span[]> {
+  const pasts = await readPasts(sql, [monitor], period)
+  return [...pasts.values()]
+    .flatMap(briefFailuresOf)
+    .filter(({ start_ms }) => start_ms >= period.start_ms && start_ms < period.end_ms)
 }
 
 /** True if the oldest incidents were not read, so that the uptime would be too high. */

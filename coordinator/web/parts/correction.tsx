@@ -33,7 +33,7 @@ const options = [
 export function CorrectionActions({ subject, correction, onChange }: Props) {
   const { api, me } = useSession()
   if (me.scope !== 'operator') return null
-  const isLostMail = 'monitor_id' in subject
+  const isPeriod = 'monitor_id' in subject
   const undo = (id: string) => api.send('DELETE', apiUrl('/corrections/:id', { id })).then(onChange)
   return (
     <div class="actions">
@@ -43,7 +43,7 @@ export function CorrectionActions({ subject, correction, onChange }: Props) {
         intro={
           <p>
             Uptime, reports and status pages follow, and the tests stay as they are.{' '}
-            {isLostMail && 'Either way, these messages no longer count as lost mail. '}
+            {isPeriod && 'Either way, this period no longer has lost mail or brief failures. '}
             Time in maintenance is never downtime.
           </p>
         }
@@ -55,7 +55,7 @@ export function CorrectionActions({ subject, correction, onChange }: Props) {
         submit="Save correction"
         onDone={onChange}
       >
-        {isLostMail && correction === null && (
+        {isPeriod && correction === null && (
           <>
             <Field name="from" label="Start" />
             <Field name="to" label="End" />

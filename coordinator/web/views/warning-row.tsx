@@ -4,7 +4,7 @@ import { apiUrl } from '../api/routes.ts'
 import { browser } from '../browser.ts'
 import { HelpLink } from '../help/help-link.tsx'
 import { warningHelpHref } from '../help/links.ts'
-import { lostMailHref, monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
+import { failurePeriodsHref, monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
 import { byId, type Column, Table } from '../parts/table.tsx'
@@ -102,7 +102,7 @@ function History({ warning }: { warning: Warning }) {
       {warning.kind === 'mail_loss' && warning.monitor_id !== null && (
         <>
           {' '}
-          · <a href={lostMailHref(warning.monitor_id)}>Periods and corrections</a>
+          · <a href={failurePeriodsHref(warning.monitor_id)}>Periods and corrections</a>
         </>
       )}
     </p>

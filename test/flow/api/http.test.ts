@@ -326,7 +326,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/monitors/preview',
       'GET /v1/monitors/{id}/history',
       'GET /v1/monitors/{id}/legs',
-      'GET /v1/monitors/{id}/lost-mail',
+      'GET /v1/monitors/{id}/failure-periods',
       'GET /v1/corrections',
       'POST /v1/corrections',
       'GET /v1/corrections/{id}',

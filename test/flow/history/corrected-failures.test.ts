@@ -60,3 +60,41 @@ test('a closed incident and its successor are each corrected for their own time'
   await correct(story, second, 'none')
   expect((await read()).report).toMatchObject({ uptime: 1, corrections_total: 2 })
 })
+
+test('brief failures are listed, and can be corrected as a period', async () => {
+  const { story, server, id, read } = await beginRecord(host, ['eu'], { period_s: 60 })
+  server.isUp = false
+  await story.pass(1)
+  server.isUp = true
+  await story.pass(3)
+  const periods = async () => (await story.ask('GET', `monitors/${id}/failure-periods`)).data
+  const [{ from, to, ...counts }] = await periods()
+  expect(counts).toEqual({ lost_messages: 0, brief_failures: 1 })
+  const period = { monitor_id: id, from, to, reason: 'Our own firewall' }
+  await story.ask('POST', 'corrections', { ...period, counts_as: 'outage' })
+  expect((await read()).report).toMatchObject({ outages: 1, brief_failures: 0, down_s: 60 })
+  const none = await story.ask('POST', 'corrections', { ...period, counts_as: 'none' })
+  expect([(await read()).report, await periods()]).toMatchObject([{ uptime: 1, corrections_total: 1 }, []])
+  await story.ask('DELETE', `corrections/${none.id}`)
+  expect((await read()).report).toMatchObject({ brief_failures: 1, down_s: 120 })
+})
+
+test('an incident that was no outage keeps its public update, and its account says so', async () => {
+  const { story, server, read } = await beginRecord(host, ['eu'])
+  server.isUp = false
+  await story.pass(10, 2)
+  const [incident] = (await story.ask('GET', 'incidents')).data
+  const [page] = (await story.ask('GET', 'status-pages')).data
+  await story.ask('POST', 'status-updates', {
+    status_page_id: page.id,
+    incident_id: incident.id,
+    state: 'investigating',
+    text: 'We look',
+  })
+  server.isUp = true
+  await story.pass(4, 2)
+  await correct(story, incident, 'none')
+  expect((await read()).status.incidents).toMatchObject([{ kind: 'notice', updates: [{ text: 'We look' }] }])
+  const account = await story.ask('GET', `incidents/${incident.id}/account?for=customer`)
+  expect(account.text).toContain('The operator has marked this as no outage: “The log says so”')
+})

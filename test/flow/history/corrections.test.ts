@@ -98,13 +98,16 @@ describe('a period of lost mail', () => {
     (
       await acme.ask(
         'GET',
-        `/v1/monitors/${acme.monitor.id}/lost-mail?from=${iso(0)}&to=${isoTime(monthEndMs)}`,
+        `/v1/monitors/${acme.monitor.id}/failure-periods?from=${iso(0)}&to=${isoTime(monthEndMs)}`,
       )
     ).body.data
 
   test('is either nothing or downtime, and then no lost mail', async () => {
     const later = { from: iso(lossAt + 600), to: iso(lossAt + 601), lost_messages: 1 }
-    expect(await offered()).toEqual([later, { from: iso(lossAt), to: iso(lossAt + 60), lost_messages: 3 }])
+    expect(await offered()).toMatchObject([
+      later,
+      { from: iso(lossAt), to: iso(lossAt + 60), lost_messages: 3 },
+    ])
     await correct(lostHour())
     expect(await figures()).toEqual({ ...asTested, lost_messages: 1 })
     const { body } = await correct({ ...lostHour(), counts_as: 'outage' })

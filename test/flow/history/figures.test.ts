@@ -123,3 +123,23 @@ test('the time after a pause is not up if its first test fails', async () => {
   expect(report.observed_s - report.down_s - before.observed_s).toBeLessThanOrEqual(4 * 60)
   expect([messages.at(-1), html]).toEqual(Array(2).fill(expect.stringContaining(' min or longer')))
 })
+
+test('a report names the domains of its time, and the billing table the external id', async () => {
+  const { story, server, id, read } = await beginRecord(host, ['eu'])
+  server.isUp = false
+  await story.pass(10, 2)
+  server.isUp = true
+  await story.pass(4, 2)
+  await story.ask('PATCH', `monitors/${id}`, { target: { host: 'new.example' } })
+  await story.pass(5, 5)
+  const { monitorsCsv, incidentsCsv, billing, html } = await read()
+  expect([monitorsCsv, incidentsCsv]).toMatchObject([
+    [{ domain: 'new.example' }],
+    [{ domain: 'mail.example' }],
+  ])
+  expect(html).toMatch(/new\.example \(earlier mail\.example\).*Mail \(mail\.example\)/s)
+  expect(Object.entries(billing).slice(19, 21)).toEqual([
+    ['merged_down_s', expect.any(String)],
+    ['external_id', 'Acme'],
+  ])
+})

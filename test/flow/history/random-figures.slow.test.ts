@@ -1,6 +1,7 @@
 /**
- * Draws outages, lost probes, closings and edits. Everything that states uptime must agree, and the truth must
- * lie within the stated range. `FIGURES_SEEDS=100` runs more histories.
+ * Draws outages, lost probes, closings, edits and corrections. Everything that states uptime must agree, and
+ * before corrections the truth must lie within the stated range.
+ * `FIGURES_SEEDS=100` runs more histories.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
@@ -107,6 +108,27 @@ async function expectTruth({ story, id }: Record, outages: Outage[]): Promise<vo
   )
 }
 
+/** Undoing every correction must restore the report. */
+async function correctSome(record: Record, random: Random): Promise<void> {
+  const { story, id, read } = record
+  const { report: before } = await read()
+  const incidents: Json[] = (await story.ask('GET', 'incidents?open=false')).data
+  const periods: Json[] = (await story.ask('GET', `monitors/${id}/failure-periods`)).data
+  const subjects = [
+    ...periods.map(({ from, to }) => ({ monitor_id: id, from, to })),
+    ...incidents.map(({ id: incident_id }) => ({ incident_id })),
+  ].filter(() => random.whole(0, 2) > 0)
+  const made: Json[] = []
+  for (const subject of subjects) {
+    const counts_as = random.whole(0, 1) === 0 ? 'none' : 'outage'
+    made.push(await story.ask('POST', 'corrections', { ...subject, counts_as, reason: 'The log says so' }))
+    await expectAgreement(record)
+  }
+  expect((await read()).report.corrections).toHaveLength(made.length)
+  for (const correction of made) await story.ask('DELETE', `corrections/${correction.id}`)
+  expect((await read()).report).toEqual(before)
+}
+
 const seeds = Array.from({ length: Number(process.env['FIGURES_SEEDS'] ?? 4) }, (_, index) => index + 1)
 
 test.for(seeds)('history %i', { timeout: 120_000 }, async (seed, { onTestFailed }) => {
@@ -118,4 +140,5 @@ test.for(seeds)('history %i', { timeout: 120_000 }, async (seed, { onTestFailed 
   onTestFailed(() => console.error(JSON.stringify({ regions, outages, log })))
   await expectAgreement(record)
   await expectTruth(record, outages)
+  await correctSome(record, random)
 })

@@ -214,6 +214,8 @@ describe('availability', () => {
       to: isoTime(at(240)),
       availability_min: 1 - 8 / 200,
       availability_max: 1 - 3 / 200,
+      brief_failures: 0,
+      brief_s: 0,
       outages: 2,
       observed_s: 200 * 3600,
       paused_s: 0,

@@ -76,5 +76,6 @@ export type AccountFacts = {
   /** All that a customer learns of the team's alerts. */
   team_alerted_ms: number | null
   acknowledged: readonly Acknowledged[]
+  correction?: { is_outage: boolean; reason: string } | undefined
   now_ms: number
 }

@@ -21,7 +21,17 @@ export function outageSentences(facts: AccountFacts, clock: Clock): string[] {
       `The results from ${clock.at(start_ms)} to ${clock.at(end_ms)} were lost when a backup was restored, ` +
       'and that time is not counted.',
   )
-  return [...told, ...lost, ...closing(facts, clock)]
+  return [...corrected(facts), ...told, ...lost, ...closing(facts, clock)]
+}
+
+/** It comes first, so that nobody forwards what the tests showed as the last word. */
+function corrected({ correction }: AccountFacts): string[] {
+  if (correction === undefined) return []
+  const what = correction.is_outage ? 'a real outage' : 'no outage'
+  return [
+    `The operator has marked this as ${what}: “${correction.reason}”`,
+    'The tests had shown the following.',
+  ]
 }
 
 function confirmed(facts: AccountFacts, clock: Clock): string[] {

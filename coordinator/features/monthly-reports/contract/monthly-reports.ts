@@ -129,6 +129,8 @@ const Monitor = Type.Object({
   id: MonitorId,
   name: monitor_name,
   kind: field(Text, 'Its type', 'roundtrip'),
+  domain: field(orNull(Text), 'The domain that it tested at the end of the period', 'acme.example'),
+  earlier_domains: Type.Array(Text, { description: 'The other domains that it tested in the period' }),
   deleted: field(Truth, 'Whether it has been deleted since', false),
   ...uptime,
   ...MailLoss.properties,
@@ -140,6 +142,7 @@ const Incident = Type.Object({
   joined_ids: Type.Array(IncidentId, { description: 'Further incidents of this outage, as after a closing' }),
   monitor_id: MonitorId,
   monitor_name,
+  domain: field(orNull(Text), 'The domain or host that the monitor tested then', 'acme.example'),
   confirmed: field(Truth, 'False: every test failed, but too few probes were healthy to confirm it', true),
   cause: field(Text, 'What the probes saw', 'no connection to mx.acme.example'),
   started_at: field(

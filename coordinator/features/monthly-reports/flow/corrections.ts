@@ -51,7 +51,10 @@ export function correctionsSection({
     withNote(monitor_name, reason),
     html`<time>${timeText(started_at, time_zone)}</time>`,
     lengthText((Date.parse(ended_at) - Date.parse(started_at)) / 1000),
-    withNote(one.counts_as === 'outage' ? 'Outage' : 'No outage', one.incident_id ? 'incident' : 'lost mail'),
+    withNote(
+      one.counts_as === 'outage' ? 'Outage' : 'No outage',
+      one.incident_id ? 'incident' : 'lost mail or brief failures',
+    ),
     html`<time>${timeText(one.created_at, time_zone)}</time>`,
   ])
   return section(

@@ -12,11 +12,11 @@ const columns = {
   monitors: names(
     'customer_name first_day last_day name kind uptime_percent uptime_target_percent target_met outages ' +
       'down_s observed_s maintenance_s paused_s pending_s unobserved_s unconfirmed_s unconfirmed_failing_s ' +
-      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate brief_failures brief_s',
+      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate brief_failures brief_s domain',
   ),
   incidents: names(
     'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +
-      'confirmed cause id closed is_upper_bound corrected_to correction_reason',
+      'confirmed cause id closed is_upper_bound corrected_to correction_reason domain',
   ),
   customers: names(
     'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +

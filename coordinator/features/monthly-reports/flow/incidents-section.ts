@@ -1,5 +1,6 @@
 /** A report's table of incidents, whose last rows lead to the downtime in its summary. */
 import { timeText } from '../../../core/text/dates.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import { amount } from '../../../core/text/numbers.ts'
 import { outageDuration } from '../../../core/text/uptime.ts'
 import { type Html, html } from '../../../helpers/html.ts'
@@ -17,10 +18,15 @@ function durationOf({ duration_s, ended_at, closed, is_upper_bound }: MonthlyRep
 
 export function incidentsSection(report: MonthlyReport): Html {
   const { incidents, incidents_total, time_zone, down_s, merged_down_s } = report
+  const moved = new Set(
+    report.monitors.flatMap(({ id, earlier_domains }) => (earlier_domains.length > 0 ? id : [])),
+  )
+  const nameOf = ({ monitor_id, monitor_name, domain }: (typeof incidents)[number]) =>
+    domain !== null && moved.has(monitor_id) ? `${monitor_name} (${inUnicode(domain)})` : monitor_name
   const sumRow = (name: string | Html, length: string) => [name, '', '', length, '']
   const rows = [
     ...incidents.map((one) => [
-      withNote(one.monitor_name, one.confirmed ? one.cause : `Unconfirmed: ${one.cause}`),
+      withNote(nameOf(one), one.confirmed ? one.cause : `Unconfirmed: ${one.cause}`),
       html`<time>${timeText(one.started_at, time_zone)}</time>`,
       durationOf(one),
       lengthOrDash(one.down_s),

@@ -111,9 +111,18 @@ function mailSystems({ mail_systems, monitors }: MonthlyReport): Html | null {
   return section('Mail systems', table(['Mail system', '>Outages', '>Downtime'], rows))
 }
 
+function domainsOf({
+  domain,
+  earlier_domains,
+}: Pick<MonthlyReport['monitors'][number], 'domain' | 'earlier_domains'>) {
+  const earlier =
+    earlier_domains.length === 0 ? '' : ` (earlier ${earlier_domains.map(inUnicode).join(', ')})`
+  return domain === null ? '' : `, ${inUnicode(domain)}${earlier}`
+}
+
 function monitors(report: MonthlyReport): Html {
   const rows = report.monitors.map(({ name, kind, deleted, uptime, target_met, ...one }) => [
-    withNote(name, `${kindName(kind)}${deleted ? ', since deleted' : ''}`),
+    withNote(name, `${kindName(kind)}${domainsOf(one)}${deleted ? ', since deleted' : ''}`),
     target_met === false
       ? html`<span class="bad">${uptimeText(uptime)}<small>below target</small></span>`
       : uptimeText(uptime),

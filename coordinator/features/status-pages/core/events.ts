@@ -12,7 +12,7 @@ export const incidentsShownMax = 50
 export const maintenanceAheadDays = 30
 export const maintenanceShownMax = 10
 
-type Shown = Listed & { past: Past }
+type Shown = Listed & { past: Past & { recorded?: Past } }
 type Named = { name: string; windows: readonly MaintenanceWindow[] }
 /** `end_ms` is infinite while it lasts. */
 type Event = Span & {
@@ -60,11 +60,11 @@ function asNotice(updates: readonly Update[]): Event {
   }
 }
 
-/** The outages, and the incidents in which no test failed. */
-function partsOf({ incidents, failures, lost }: Past) {
+/** The outages, and the incidents in which no test failed or that were corrected to none. */
+function partsOf({ incidents, failures, lost, recorded }: Shown['past']) {
   const outages = downtimesOf(incidents, failures, lost).filter((one) => one.incidents.length > 0)
-  const joined = new Set(outages.flatMap((one) => one.incidents))
-  const others = incidents.filter((one) => !joined.has(one))
+  const joined = new Set(outages.flatMap((one) => one.incidents.map(({ id }) => id)))
+  const others = (recorded?.incidents ?? incidents).filter(({ id }) => !joined.has(id))
   return [
     ...outages.map((one) => ({ ...one, hasFailed: true })),
     ...others.map((one) => ({ times: { ...one, last_good_ms: null }, incidents: [one], hasFailed: false })),
@@ -88,7 +88,7 @@ function detected(monitors: readonly Shown[], updates: readonly Update[], nowMs:
       const updates = incidents.flatMap(({ id }) => written.get(id) ?? [])
       const isConfirmed = isOutage && incidents.some(({ kind }) => kind === 'down')
       const part = { start_ms, end_ms, isOutage, isConfirmed, is_upper_bound, updates }
-      // An incident that was planned, or in which no test failed, is shown only if it has an update.
+      // An incident that was planned, or that was no outage, is shown only if it has an update.
       return isOutage || updates.length > 0 ? asListed({ ...part, isClosed: isClosed(downtime) }, listed) : []
     }),
   )

@@ -29,9 +29,9 @@ import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
 import { ConfirmationPanel, showsConfirmation } from '../incidents/quorum.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
+import { FailurePeriodsPanel } from './failure-periods.tsx'
 import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
-import { LostMailPanel } from './lost-mail.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
 import { MonitorActions } from './monitor-actions.tsx'
@@ -214,7 +214,7 @@ function IncidentsTab({ monitor }: { monitor: Monitor }) {
   return (
     <>
       <IncidentsPanel monitor={monitor} />
-      <LostMailPanel monitor={monitor} />
+      <FailurePeriodsPanel monitor={monitor} />
     </>
   )
 }

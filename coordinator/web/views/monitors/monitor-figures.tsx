@@ -3,7 +3,7 @@ import { calendarDay } from '../../../../common/durations.ts'
 import { measured, several } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Availability, Monitor } from '../../api/resources.ts'
-import { lostMailHref } from '../../links.ts'
+import { failurePeriodsHref } from '../../links.ts'
 import { TestBar } from '../../parts/test-bar.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { latencyOf } from '../../state/monitor-order.ts'
@@ -35,7 +35,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
         <div>
           <dt>Uptime, 30 d</dt>
           <dd>{uptimeFigure(summary?.uptime)}</dd>
-          {summary?.uptime && <UptimeDetail uptime={summary.uptime} />}
+          {summary?.uptime && <UptimeDetail id={monitor.id} uptime={summary.uptime} />}
           {summary?.uptime && <LostMail id={monitor.id} uptime={summary.uptime} />}
         </div>
         <div>
@@ -66,11 +66,15 @@ function CertificateExpiry({ monitor: { certificates } }: { monitor: Monitor }) 
   )
 }
 
-function UptimeDetail({ uptime }: { uptime: Availability }) {
+function UptimeDetail({ id, uptime }: { id: string; uptime: Availability }) {
   const { doubt, text, leftOut } = availabilityText(uptime)
   return (
     <dd>
-      {doubt !== null && <p class="tone-unsure strong">{doubt}</p>}
+      {doubt !== null && (
+        <p class="tone-unsure strong">
+          {doubt}. <a href={failurePeriodsHref(id)}>Show when</a>
+        </p>
+      )}
       <details>
         <summary>{several(uptime.outages, 'outage')}</summary>
         {text}
@@ -93,7 +97,7 @@ function LostMail({ id, uptime: { loss_rate, lost_by_mx } }: { id: string; uptim
       <details>
         <summary class="tone-warn strong">{lossPercent(loss_rate)} of mail lost</summary>
         Accepted and never seen again, outside outages: {hosts.join(', ')}.{' '}
-        <a href={lostMailHref(id)}>Show when</a>
+        <a href={failurePeriodsHref(id)}>Show when</a>
       </details>
     </dd>
   )

@@ -1,4 +1,4 @@
-/** The periods of the last year in which a monitor lost mail outside incidents, and their corrections. */
+/** The periods of the last year with lost mail or brief failures outside incidents, and their corrections. */
 import { dayMs, isoTime } from '../../../../common/durations.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { Correction, Monitor } from '../../api/resources.ts'
@@ -10,21 +10,27 @@ import { Moment } from '../../parts/time.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
-type Row = { from: string; to: string; lost_messages: number; correction: Correction | null }
+type Row = {
+  from: string
+  to: string
+  lost_messages: number
+  brief_failures: number
+  correction: Correction | null
+}
 
 const correctionsMax = 500
 
-export function LostMailPanel({ monitor: { id } }: { monitor: Monitor }) {
+export function FailurePeriodsPanel({ monitor: { id } }: { monitor: Monitor }) {
   const { api, state, me, reload: reloadAll } = useSession()
   const now = useNow()
   const load = async (): Promise<Row[]> => {
     const [lost, corrections] = await Promise.all([
-      api.get(apiUrl('/monitors/:id/lost-mail', { id, from: isoTime(now - 365 * dayMs) })),
+      api.get(apiUrl('/monitors/:id/failure-periods', { id, from: isoTime(now - 365 * dayMs) })),
       api.list(apiUrl('/corrections', { monitor_id: id }), correctionsMax),
     ])
     const corrected = corrections.items.flatMap((correction) => {
       const { from, to } = correction
-      return from === null || to === null ? [] : { from, to, lost_messages: 0, correction }
+      return from === null || to === null ? [] : { from, to, lost_messages: 0, brief_failures: 0, correction }
     })
     const others = lost.data.map((period) => ({ ...period, correction: null }))
     return [...corrected, ...others].sort((a, b) => b.from.localeCompare(a.from))
@@ -36,8 +42,7 @@ export function LostMailPanel({ monitor: { id } }: { monitor: Monitor }) {
     { label: 'Period', cell: (row) => <Period {...row} /> },
     {
       label: 'Record',
-      cell: ({ correction, lost_messages }) =>
-        correction ? <CorrectionNote correction={correction} /> : `${several(lost_messages, 'message')} lost`,
+      cell: (row) => (row.correction ? <CorrectionNote correction={row.correction} /> : recordOf(row)),
     },
     me.scope === 'operator' && {
       label: 'Actions',
@@ -52,11 +57,22 @@ export function LostMailPanel({ monitor: { id } }: { monitor: Monitor }) {
     },
   ]
   return (
-    <Panel title="Lost mail">
-      <Table label="Lost mail" columns={columns} rows={loading.value} keyOf={(row) => row.from + row.to} />
+    <Panel title="Outside incidents">
+      <Table
+        label="Outside incidents"
+        columns={columns}
+        rows={loading.value}
+        keyOf={(row) => row.from + row.to}
+      />
     </Panel>
   )
 }
+
+const recordOf = ({ lost_messages, brief_failures }: Row): string =>
+  [
+    ...(lost_messages > 0 ? [`${several(lost_messages, 'message')} lost`] : []),
+    ...(brief_failures > 0 ? [several(brief_failures, 'brief failure')] : []),
+  ].join(', ')
 
 const Period = ({ from, to }: Row) => (
   <span class="num">
