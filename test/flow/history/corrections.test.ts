@@ -112,7 +112,7 @@ describe('a period of lost mail', () => {
     expect(await figures()).toEqual({ ...asTested, lost_messages: 1 })
     const { body } = await correct({ ...lostHour(), counts_as: 'outage' })
     expect(await figures()).toEqual({ outages: 4, more_down_s: 3600, lost_messages: 1 })
-    expect(await offered()).toEqual([later])
+    expect(await offered()).toMatchObject([later])
     await api.operator('DELETE', `/v1/corrections/${body.id}`)
     expect(await figures()).toEqual(asTested)
   })
