@@ -47,14 +47,19 @@ with entries as (
   where customer_id is not null and (action in ('contact.delete', 'mail_system.delete')
       or action ~ '^(monitor|contact|mail_system|customer)\.(create|change)$'
         and detail ?| '{name, target, mail_system_id}')
-    and not exists (select from erasures e where e.id::text in (l.customer_id::text, right(object, 36)))
+    and not exists (select from erasures e where e.id = l.customer_id)
+    and not exists (select from erasures e where e.id::text = right(object, 36))
 ), edits as (
-  select *, (array_agg(detail -> 'name') filter (where detail ? 'name') over earlier)[1] as old_name,
-    (array_agg(detail -> 'target') filter (where detail ? 'target') over earlier)[1] as old_target,
-    (array_agg(detail -> 'mail_system_id') filter (where detail ? 'mail_system_id') over earlier)[1]
-      as old_system
-  from entries
-  window earlier as (partition by id order by entry desc rows between 1 following and unbounded following)
+  -- The newest earlier value of each field. A frame that only grows takes linear time.
+  select *,
+    (max(array[place, (detail -> 'name')::text]) filter (where detail ? 'name') over earlier)[2]::jsonb
+      as old_name,
+    (max(array[place, (detail -> 'target')::text]) filter (where detail ? 'target') over earlier)[2]::jsonb
+      as old_target,
+    (max(array[place, (detail -> 'mail_system_id')::text]) filter (where detail ? 'mail_system_id')
+      over earlier)[2]::jsonb as old_system
+  from entries, lateral (select entry::text collate "C") as sortable (place)
+  window earlier as (partition by id order by entry rows between unbounded preceding and 1 preceding)
 ), versions as (
   select e.entry, e.customer_id, e.id,
     case when action like '%.delete' then 'infinity' else at end as until_at,

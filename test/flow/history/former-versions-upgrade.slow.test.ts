@@ -44,3 +44,19 @@ test('former versions are filled in from the audit log of 0.8, except for the er
     [null, 'Nora', null, null, null],
   ])
 })
+
+test('a monitor that a script has saved 40,000 times does not hold up the upgrade', async () => {
+  const { address, admin, drop } = await databaseOfRelease(131)
+  onTestFinished(drop)
+  const id = newId()
+  await admin.unsafe(customerWithMonitor(id))
+  await admin`
+    insert into audit_log (id, at, customer_id, actor, action, object, detail)
+    select first_id_at(to_timestamp(n)), to_timestamp(n), ${id}, 'a key', 'monitor.change',
+      ${`monitor ${id}`}, jsonb_build_object('name', case when n < 100 then 'First' else 'Mail' end)
+    from generate_series(1, 40000) n`
+  const startedMs = performance.now()
+  await (await openDatabase({ address, logger, runtime })).close()
+  expect(performance.now() - startedMs).toBeLessThan(20_000)
+  expect(await admin`select name from former_versions`).toEqual([{ name: 'First' }])
+})
