@@ -4,7 +4,7 @@
  * are excluded and reported separately.
  */
 
-import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
+import { lengthMs, merged, type Span, spanFinder, within, without } from '../time/spans.ts'
 import { type Downtime, downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
 import { type FailureRun, gapsAround } from './failure-run.ts'
 import { longestSpan, outageBounds } from './outage.ts'
@@ -74,10 +74,11 @@ export function availability<Known extends Incident>(
   const decided = without(outsideMaintenance, undecided)
   const observed = without(decided, unobservedSpans(untested, downtimes, lost, failures))
   const observedMs = lengthMs(observed)
-  const observedIn = (spans: readonly Span[]) => spans.flatMap((span) => within(observed, span))
+  const observedAt = spanFinder(observed)
+  const observedIn = (spans: readonly Span[]) => spans.flatMap((span) => within(observedAt(span), span))
   const counted = downtimes
     .map((one) => ({ ...one, down: observedIn(one.longest) }))
-    .filter(({ down, times }) => down.length > 0 || overlaps(observed, longestSpan(outageBounds(times))))
+    .filter(({ down, times }) => down.length > 0 || overlaps(observedAt, longestSpan(outageBounds(times))))
   const brief = counted.filter((one) => one.incidents.length === 0)
   // The last failures of an incident may have been those of a probe that had broken.
   const unsure = failures.filter(({ first_pass_ms, until_ms }) => (first_pass_ms ?? 0) > until_ms)
@@ -116,8 +117,13 @@ export function unobservedSpans(
   lost: readonly Span[],
   failures: readonly FailureRun[],
 ): Span[] {
-  const gaps = failures.flatMap((run) =>
-    gapsAround(run).map((gap) => ({ ...gap, isAfter: gap.start_ms > run.since_ms })),
+  const gaps = failures.flatMap((run, index) =>
+    gapsAround(run).map(({ start_ms, end_ms }) => ({
+      // The last pass may lie before an earlier run, whose time is no gap.
+      start_ms: Math.max(start_ms, failures[index - 1]?.until_ms ?? start_ms),
+      end_ms,
+      isAfter: start_ms > run.since_ms,
+    })),
   )
   const failing = merged(downtimes.flatMap(({ shortest }) => shortest))
   return merged([
@@ -134,5 +140,5 @@ export const possibleSpansOf = (incident: Incident): Span[] => [
 ]
 
 /** A single failing test has no certain duration, but is an outage if it falls in the observed time. */
-const overlaps = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
-  start_ms === end_ms && observed.some((span) => span.start_ms <= start_ms && start_ms < span.end_ms)
+const overlaps = (observedAt: (span: Span) => Span[], outage: Span): boolean =>
+  outage.start_ms === outage.end_ms && observedAt(outage).some(({ end_ms }) => outage.start_ms < end_ms)

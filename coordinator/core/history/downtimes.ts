@@ -3,7 +3,7 @@
  * figure and list.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import { merged, type Span, without } from '../time/spans.ts'
+import { merged, type Span, spanFinder, without } from '../time/spans.ts'
 import type { FailureRun } from './failure-run.ts'
 import { longestSpan, type OutageTimes, outageBounds, shortestSpan } from './outage.ts'
 
@@ -40,23 +40,36 @@ export function downtimesOf<Known extends Incident>(
   lost: readonly Span[] = [],
 ): Downtime<Known>[] {
   const confirmed = incidents.filter(({ kind }) => kind === 'down').map((one) => partOf(one, [one], true))
-  const unconfirmed = incidents.flatMap((one) => unconfirmedSpans(one).map((span) => ({ ...span, one })))
-  const others = runs
-    .filter((run) => !confirmed.some((outage) => contains(outage, run)))
-    .map((run) => {
-      const own = unconfirmed.flatMap(({ start_ms, end_ms, one }) =>
-        start_ms < end_ms && start_ms <= run.last_fail_ms && run.since_ms <= end_ms ? one : [],
-      )
-      return runAsPart(run, own, lost)
-    })
+  // The outage of a closed incident may have gone on, which only its run shows.
+  const unclosedAt = spanFinder(
+    confirmed.flatMap(({ times, longest }) =>
+      times.resolved_ms !== null && times.first_pass_ms === null ? [] : longest,
+    ),
+  )
+  const unconfirmedAt = spanFinder(
+    incidents
+      .flatMap((one) => unconfirmedSpans(one).map((span) => ({ ...span, one })))
+      .filter(({ start_ms, end_ms }) => start_ms < end_ms),
+  )
+  const others = runs.flatMap((run) => {
+    const failing = { start_ms: run.since_ms, end_ms: run.last_fail_ms }
+    if (unclosedAt(failing).some((outage) => contains(outage, failing))) return []
+    const own = unconfirmedAt(failing).map(({ one }) => one)
+    return runAsPart(run, own, lost)
+  })
   const all: Downtime<Known>[] = []
   for (const part of [...confirmed, ...others].sort((a, b) => firstFailMs(a) - firstFailMs(b))) {
     const last = all.at(-1)
-    if (last !== undefined && continues(last, part)) all[all.length - 1] = joined(last, part)
+    if (last !== undefined && continues(last, part)) join(last, part)
     // Two outages both reach into the test that passed between them.
-    else all.push({ ...part, longest: without(part.longest, last?.longest ?? []) })
+    else all.push({ ...part, longest: without(part.longest, merged(last?.longest ?? [])) })
   }
-  return all
+  return all.map((one) => ({
+    ...one,
+    longest: merged(one.longest),
+    confirmed: merged(one.confirmed),
+    shortest: merged(one.shortest),
+  }))
 }
 
 function partOf<Known extends Incident>(times: OutageTimes, incidents: Known[], isConfirmed: boolean) {
@@ -66,7 +79,7 @@ function partOf<Known extends Incident>(times: OutageTimes, incidents: Known[], 
     times,
     incidents,
     longest,
-    confirmed: isConfirmed ? longest : [],
+    confirmed: isConfirmed ? [...longest] : [],
     shortest: [shortestSpan(bounds)],
   }
 }
@@ -91,11 +104,8 @@ function runAsPart<Known extends Incident>(run: FailureRun, incidents: Known[], 
   return partOf({ ...times, resolved_ms: Math.min(until_ms, resolved_ms) }, incidents, false)
 }
 
-/** The outage of a closed incident may have gone on, which only the run shows. */
-function contains({ times, longest: [span] }: Downtime, run: FailureRun): boolean {
-  const wasClosed = times.resolved_ms !== null && times.first_pass_ms === null
-  return !wasClosed && span !== undefined && span.start_ms <= run.since_ms && run.last_fail_ms <= span.end_ms
-}
+const contains = (outer: Span, inner: Span): boolean =>
+  outer.start_ms <= inner.start_ms && inner.end_ms <= outer.end_ms
 
 const firstFailMs = ({ times }: Downtime): number => outageBounds(times).latest_start_ms
 const endMs = ({ times }: Downtime): number => outageBounds(times).latest_end_ms ?? Number.POSITIVE_INFINITY
@@ -111,20 +121,19 @@ function continues(earlier: Downtime, later: Downtime): boolean {
     : last_good_ms <= lastFailMs
 }
 
-function joined<Known extends Incident>(earlier: Downtime<Known>, later: Downtime<Known>): Downtime<Known> {
+/** Extends `earlier` in place and leaves its spans unmerged, because an outage can have thousands of parts. */
+function join<Known extends Incident>(earlier: Downtime<Known>, later: Downtime<Known>): void {
   const isLaterLast = endMs(later) >= endMs(earlier)
   const { last_fail_ms, first_pass_ms, resolved_ms, since_ms } = (isLaterLast ? later : earlier).times
   const areConfirmed = earlier.confirmed.length > 0 && later.confirmed.length > 0
   const between = areConfirmed ? [{ start_ms: endMs(earlier), end_ms: firstFailMs(later) }] : []
   const fromMs = earlier.longest[0]?.start_ms ?? Number.NEGATIVE_INFINITY
   const before = [{ start_ms: Number.NEGATIVE_INFINITY, end_ms: fromMs }]
-  return {
-    times: { ...earlier.times, last_fail_ms: last_fail_ms ?? since_ms, first_pass_ms, resolved_ms },
-    incidents: [...new Set([...earlier.incidents, ...later.incidents])],
-    longest: without(merged([...earlier.longest, ...between, ...later.longest]), before),
-    confirmed: merged([...earlier.confirmed, ...between, ...later.confirmed]),
-    shortest: merged([...earlier.shortest, ...between, ...later.shortest]),
-  }
+  earlier.times = { ...earlier.times, last_fail_ms: last_fail_ms ?? since_ms, first_pass_ms, resolved_ms }
+  earlier.incidents.push(...later.incidents.filter((one) => !earlier.incidents.includes(one)))
+  earlier.longest.push(...without(merged([...between, ...later.longest]), before))
+  earlier.confirmed.push(...between, ...later.confirmed)
+  earlier.shortest.push(...between, ...later.shortest)
 }
 
 /** Its last incident was closed, and no test has shown a recovery since. */

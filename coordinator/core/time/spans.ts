@@ -35,6 +35,29 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
   return result.filter(isNonEmpty)
 }
 
+/** For many searches among the same spans: finds those that overlap or touch the limits, in order of start. */
+export function spanFinder<T extends Span>(spans: readonly T[]): (limits: Span) => T[] {
+  const sorted = spans.toSorted((a, b) => a.start_ms - b.start_ms)
+  const latestEndsMs: number[] = []
+  for (const { end_ms } of sorted) latestEndsMs.push(Math.max(end_ms, latestEndsMs.at(-1) ?? end_ms))
+  const firstIndex = (isReached: (index: number) => boolean): number => {
+    let [low, high] = [0, sorted.length]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if (isReached(middle)) high = middle
+      else low = middle + 1
+    }
+    return low
+  }
+  return ({ start_ms, end_ms }) =>
+    sorted
+      .slice(
+        firstIndex((index) => (latestEndsMs[index] ?? start_ms) >= start_ms),
+        firstIndex((index) => (sorted[index]?.start_ms ?? end_ms) > end_ms),
+      )
+      .filter((span) => span.end_ms >= start_ms)
+}
+
 /** The visible parts of the spans in time order, where later spans in the list cover earlier ones. */
 export function topmost<T extends Span>(layers: readonly T[]): T[] {
   const times = [...new Set(layers.flatMap(({ start_ms, end_ms }) => [start_ms, end_ms]))].sort(

@@ -212,7 +212,13 @@ describe('availability', () => {
       'two runs in one incident',
       [silent],
       [run(495, 500, 510, null), run(495, 590, 595, 600, true)],
-      [0, 20, 1, 0, 85],
+      [0, 31, 1, 0, 74],
+    ],
+    [
+      'a failure, a gap and another failure',
+      [],
+      [run(10, 15, 15, null), run(10, 90, 90, 95, true)],
+      [0, 16, 0, 2, 69],
     ],
     ['failures without an incident', [], [run(10, 15, 16, 17)], [0, 7, 0, 1, 0]],
     ['the failures of a confirmed outage', [outage], [run(100, 105, 140, 146)], [35, 45, 1, 0, 0]],
@@ -241,6 +247,27 @@ describe('availability', () => {
     const { down_min_ms, down_max_ms, outages, brief_failures, unconfirmed_ms, unobserved_ms } = found
     const leftOut = (unconfirmed_ms + unobserved_ms) / minute
     expect([down_min_ms / minute, down_max_ms / minute, outages, brief_failures, leftOut]).toEqual(expected)
+  })
+
+  test.each(['down', 'unconfirmed', 'one long'])('thousands of failures take linear time: %s', (kind) => {
+    const starts = Array.from({ length: 20_000 }, (_, index) => index * 20)
+    const short = (at: number) =>
+      incident({
+        kind: kind === 'down' ? kind : 'unconfirmed',
+        good: at,
+        since: at + 1,
+        opened: at + 1,
+        pass: at + 4,
+        resolved: at + 4,
+      })
+    const incidents =
+      kind === 'one long' ? [incident({ kind: 'unconfirmed', good: 0, since: 1 })] : starts.map(short)
+    const runs = starts.map((at) => run(at, at + 1, at + 3, at + 4))
+    const untested = starts.map((at) => span(at + 10, at + 11))
+    const before = process.threadCpuUsage()
+    const found = availability(span(0, 400_000), 0, incidents, [], [], [], untested, [], runs)
+    expect(found.down_max_ms).toBe(80_000 * minute)
+    expect(process.threadCpuUsage(before).user).toBeLessThan(3e6)
   })
 
   test('has no value if nothing was observed', () => {
