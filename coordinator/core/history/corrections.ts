@@ -25,13 +25,16 @@ export function withCorrections(recorded: Past, corrections: readonly Correction
   const periods = corrections.flatMap(({ period }) => period ?? [])
   // A period's correction is about its brief failures, and leaves its incidents alone.
   const isCorrected = (run: FailureRun) =>
-    periods.some(({ start_ms, end_ms }) => start_ms <= run.since_ms && run.since_ms < end_ms) &&
+    periods.some((period) => beginsIn(run, period)) &&
     !kept.some((incident) => overlap(spanOf(incident), failingOf(run)))
-  const runs = failures.filter((run) => !isCorrected(run)).flatMap((run) => partsOutside(run, cleared, kept))
+  const brief = new Set(failures.filter(isCorrected))
+  const runs = failures.filter((run) => !brief.has(run)).flatMap((run) => partsOutside(run, cleared, kept))
   const isRaised = ({ id, kind }: PastIncident) => kind === 'unconfirmed' && isOutage.has(id)
   const raised = kept.filter(isRaised).map((one) => asOutage(one, runs))
   const added = corrections.flatMap(({ id, monitor_id, is_outage, period }) =>
-    is_outage && period !== null ? { ...outageDuring(period), id, monitor_id, lost } : [],
+    is_outage && period !== null
+      ? { ...outageDuring(widened(period, [...brief])), id, monitor_id, lost }
+      : [],
   )
   const own = [...kept.filter((one) => !isRaised(one)), ...raised].map((one) => startAfter(one, cleared))
   return {
@@ -54,6 +57,16 @@ const failingOf = (run: FailureRun): Span => ({ start_ms: run.since_ms, end_ms: 
 const overlap = (a: Span, b: Span): boolean => a.start_ms < b.end_ms && b.start_ms < a.end_ms
 const liesIn = (run: FailureRun, { start_ms, end_ms }: Span): boolean =>
   start_ms <= run.since_ms && run.last_fail_ms <= end_ms
+const beginsIn = ({ since_ms }: FailureRun, { start_ms, end_ms }: Span): boolean =>
+  start_ms <= since_ms && since_ms < end_ms
+
+/** Brief failures count from pass to pass. Calling them a real outage must not make them shorter. */
+function widened(period: Span, brief: readonly FailureRun[]): Span {
+  const own = brief.filter((run) => beginsIn(run, period))
+  const startsMs = own.flatMap(({ after_gap, last_good_ms }) => (after_gap ? [] : (last_good_ms ?? [])))
+  const endsMs = own.map(({ first_pass_ms, until_ms }) => Math.min(first_pass_ms ?? until_ms, until_ms))
+  return { start_ms: Math.min(period.start_ms, ...startsMs), end_ms: Math.max(period.end_ms, ...endsMs) }
+}
 
 /** The failed tests of a dropped incident go with it, except those that belong to another incident. */
 function partsOutside(

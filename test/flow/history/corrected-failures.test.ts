@@ -72,7 +72,7 @@ test('brief failures are listed, and can be corrected as a period', async () => 
   expect(counts).toEqual({ lost_messages: 0, brief_failures: 1 })
   const period = { monitor_id: id, from, to, reason: 'Our own firewall' }
   await story.ask('POST', 'corrections', { ...period, counts_as: 'outage' })
-  expect((await read()).report).toMatchObject({ outages: 1, brief_failures: 0, down_s: 60 })
+  expect((await read()).report).toMatchObject({ outages: 1, brief_failures: 0, down_s: 120 })
   const none = await story.ask('POST', 'corrections', { ...period, counts_as: 'none' })
   expect([(await read()).report, await periods()]).toMatchObject([{ uptime: 1, corrections_total: 1 }, []])
   await story.ask('DELETE', `corrections/${none.id}`)
