@@ -1,4 +1,5 @@
 /** A time in which every usable test failed, as core/evaluation/failure-runs.ts finds it. */
+import type { Span } from '../time/spans.ts'
 
 /** Failed tests with no pass between them, at any location. */
 export type FailureRun = {
@@ -22,4 +23,11 @@ export function gapsAround({ last_good_ms, after_gap, since_ms, until_ms, first_
       ? [{ start_ms: until_ms, end_ms: first_pass_ms }]
       : []),
   ]
+}
+
+/** A pause closes the incident, so the pass after it must not move the end of that outage. */
+export function untilPause(run: FailureRun, pauses: readonly Span[]): FailureRun {
+  const startsMs = pauses.flatMap(({ start_ms }) => (start_ms >= run.last_fail_ms ? start_ms : []))
+  const isCutShort = run.first_pass_ms !== null && run.first_pass_ms > run.until_ms
+  return isCutShort ? { ...run, until_ms: Math.min(run.until_ms, ...startsMs) } : run
 }

@@ -1,6 +1,7 @@
 /** A period's history without its tests, in a fixed number of statements for any number of monitors. */
 import { type CorrectedPast, type Correction, withCorrections } from '../../core/history/corrections.ts'
 import { briefFailuresOf } from '../../core/history/failure-periods.ts'
+import { untilPause } from '../../core/history/failure-run.ts'
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
@@ -59,7 +60,7 @@ export async function readPasts(
       ...within(monitor.lost, period),
     ]),
     lost: merged(monitor.lost),
-    failures: runsOf(monitor),
+    failures: runsOf(monitor).map((run) => untilPause(run, pausesOf(monitor))),
     exact_since_ms,
     watched_since_ms: monitor.watched_since_ms,
     maintenance: maintenanceOf(monitor),

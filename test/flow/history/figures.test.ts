@@ -51,7 +51,7 @@ test('failures that end before an incident opens lower uptime, but are no outage
   await story.pass(3)
   const { report, status, incidentsCsv } = await read()
   expect(report).toMatchObject({ outages: 0, incidents: [], brief_failures: 1, brief_s: 120, down_s: 120 })
-  expect(incidentsCsv).toMatchObject([{ id: '', down_s: '120' }])
+  expect(incidentsCsv).toMatchObject([{ id: '', down_s: '120', domain: 'mail.example' }])
   expect(status.incidents).toEqual([])
 })
 
@@ -122,6 +122,23 @@ test('the time after a pause is not up if its first test fails', async () => {
   const { report, html } = await read()
   expect(report.observed_s - report.down_s - before.observed_s).toBeLessThanOrEqual(4 * 60)
   expect([messages.at(-1), html]).toEqual(Array(2).fill(expect.stringContaining(' min or longer')))
+})
+
+test('an unconfirmed outage that a pause has closed keeps its end when the monitor is resumed', async () => {
+  const { story, server, id, read } = await beginRecord(host, ['eu', 'us'])
+  for (const probe of story.probes.slice(1)) probe.isOnline = false
+  await story.pass(10, 5)
+  server.isUp = false
+  await story.pass(14, 2)
+  await story.ask('POST', `monitors/${id}/pause`, {})
+  await story.pass(60, 30)
+  const before = await read()
+  server.isUp = true
+  await story.ask('POST', `monitors/${id}/resume`, {})
+  await story.pass(4, 2)
+  const { report, status } = await read()
+  expect(before.report.incidents).toMatchObject([{ closed: true }])
+  expect([report.incidents, status.incidents]).toEqual([before.report.incidents, before.status.incidents])
 })
 
 test('a report names the domains of its time, and the billing table the external id', async () => {

@@ -71,7 +71,7 @@ export function unlistedDowntime({ monitors, incidents }: Listed) {
       { what: `${several(brief_failures, 'brief failure')} without an incident`, down_s: brief_s },
       { what: 'Shorter incidents', down_s: Math.round((down_s - brief_s - listedS) * 1000) / 1000 },
     ]
-    return rows.flatMap((row) => (row.down_s > 0 ? { ...row, monitor_name } : []))
+    return rows.flatMap((row) => (row.down_s > 0 ? { ...row, monitor_id: id, monitor_name } : []))
   })
 }
 

@@ -45,13 +45,14 @@ const withPercent = <Row extends { uptime: number | null }>(row: Row) => ({
 })
 
 const unlisted = (report: MonthlyReport) =>
-  unlistedDowntime(report).map(({ monitor_name, what, down_s }) => ({ monitor_name, cause: what, down_s }))
+  unlistedDowntime(report).map(({ what, ...row }) => ({ ...row, cause: what }))
 
 /** A correction is in the row of its outage or, where there is none, in a row without downtime. */
 function withCorrections({ incidents, corrections }: MonthlyReport) {
   const noted = corrections.map(
-    ({ id, incident_id, monitor_name, started_at, ended_at, counts_as, reason }) => ({
+    ({ id, incident_id, monitor_id, monitor_name, started_at, ended_at, counts_as, reason }) => ({
       id: incident_id ?? id,
+      monitor_id,
       monitor_name,
       started_at,
       ended_at,
@@ -68,12 +69,17 @@ function withCorrections({ incidents, corrections }: MonthlyReport) {
   ]
 }
 
+/** Only an incident knows the domain of its time. The other rows get their monitor's, if it had only one. */
+function incidentRows(report: MonthlyReport) {
+  const unmoved = report.monitors.filter(({ earlier_domains }) => earlier_domains.length === 0)
+  const domains = new Map(unmoved.map(({ id, domain }) => [id, domain]))
+  const rows = [...withCorrections(report), ...unlisted(report)]
+  return rows.map((row) => ({ domain: domains.get(row.monitor_id), ...row }))
+}
+
 export function reportCsv(report: MonthlyReport, table: 'monitors' | 'incidents'): string {
   const { customer_name, first_day, last_day, uptime_target_percent } = report
-  const rows =
-    table === 'monitors'
-      ? report.monitors.map(withPercent)
-      : [...withCorrections(report), ...unlisted(report)]
+  const rows = table === 'monitors' ? report.monitors.map(withPercent) : incidentRows(report)
   const shared = { customer_name, first_day, last_day, uptime_target_percent }
   return write(
     rows.map((row) => ({ ...shared, ...row })),
