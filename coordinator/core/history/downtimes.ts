@@ -121,7 +121,7 @@ function continues(earlier: Downtime, later: Downtime): boolean {
     : last_good_ms <= lastFailMs
 }
 
-/** Extends `earlier` in place and leaves its spans unmerged, because an outage can have thousands of parts. */
+/** Extends `earlier` in place, with unmerged spans, because an outage can have thousands of parts. */
 function join<Known extends Incident>(earlier: Downtime<Known>, later: Downtime<Known>): void {
   const isLaterLast = endMs(later) >= endMs(earlier)
   const { last_fail_ms, first_pass_ms, resolved_ms, since_ms } = (isLaterLast ? later : earlier).times

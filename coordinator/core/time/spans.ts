@@ -35,7 +35,7 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
   return result.filter(isNonEmpty)
 }
 
-/** For many searches among the same spans: finds those that overlap or touch the limits, in order of start. */
+/** For many searches among the same spans: finds those that overlap or touch the limits, oldest first. */
 export function spanFinder<T extends Span>(spans: readonly T[]): (limits: Span) => T[] {
   const sorted = spans.toSorted((a, b) => a.start_ms - b.start_ms)
   const latestEndsMs: number[] = []
