@@ -33,7 +33,8 @@ export const NewCorrection = query({
     ...Name,
     maxLength: reasonLengthMax,
     expects: `1 to ${reasonLengthMax} characters on one line`,
-    findError: (text: string) => (text.trim() === '' ? 'is blank: say why the record is wrong' : undefined),
+    findError: (text: string) =>
+      text.trim() === '' ? 'is blank: give a reason, like "Our firewall"' : undefined,
     description: 'Why. The customer can read it, but status pages do not show it',
     examples: [example],
   }),

@@ -20,6 +20,7 @@ type Failure = { probe_id: string; id: string; started_ms: number; until_ms: num
 /** `before` and `after`: the states around one evaluation. */
 export function followFailureRuns(before: MonitorState, after: MonitorState, moment: Moment): RunChanges {
   const { failing: stored, failures_noted_ms = 0, ...state } = after
+  if (!after.watched) return { state, saved: [], removed_ms: null }
   const { evidence, nowMs } = moment
   // Both lie in the future after the clock was set back.
   const followed = stored !== undefined && stored.last_fail_ms <= nowMs ? stored : undefined
@@ -29,6 +30,9 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   const passes = evidence.locations.flatMap(({ probe_id, tests }) =>
     tests.filter(({ outcome }) => isPass(outcome)).map((test): Pass => ({ ...test, probe_id })),
   )
+  // Failures before the first pass are part of the setup.
+  if (!before.watched)
+    notedMs = Math.max(notedMs, ...passes.map(({ started_ms }) => Math.min(started_ms, nowMs)))
   const seen = evidence.locations.flatMap((location) => failuresOf(location, moment))
   const failures = withoutOwn([...remembered(followed, moment), ...seen], passes)
   const unnoted = failures.filter(({ started_ms }) => started_ms > notedMs)
@@ -37,7 +41,7 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   let failing: FollowedRun | undefined
   for (const [index, group] of groups.entries()) {
     const found = runOf(group, passes, followed, moment)
-    const counts = before.watched && (found.counts || kinds.some((kind) => kind !== undefined))
+    const counts = found.counts || kinds.some((kind) => kind !== undefined)
     const hasEnded = found.first_pass_ms !== null || index < groups.length - 1
     const hasRecovered = isConfirmed && after.incident === null
     if (!hasEnded || !(hasRecovered || isDecided(found, passes, moment))) {

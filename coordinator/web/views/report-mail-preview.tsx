@@ -23,7 +23,7 @@ export function SendToMe({ id, month }: { id: string; month: string }) {
         </button>
       </div>
       <p class={result === '' ? 'quiet' : ''} role="status">
-        {result || 'Shows you the monthly e-mail. The customer gets nothing.'}
+        {result || 'Shows you the monthly e-mail. Nobody else gets it.'}
       </p>
       <ActionError of={[sending]} />
     </>

@@ -462,7 +462,7 @@ describe('the end of an incident', () => {
     const [incident] = await monitor.incidents()
     const lastedMs = Number(incident?.first_pass_at) - Number(incident?.since_at)
     const recovery = (await monitor.pages()).find(({ kind }) => kind === 'resolved')
-    expect(recovery?.text).toContain(`, after ${outageLength(lastedMs)}. `)
+    expect(recovery?.text).toContain(`, after ${outageLength(lastedMs)} or longer. `)
   })
 
   test('is not reported to anyone who has since been alerted to a new outage', async () => {

@@ -88,7 +88,7 @@ describe('a past outage, reported one result at a time while another region stay
       )
       const notifications = await monitor.pages()
       expect(notifications).toMatchObject([
-        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* Over after 5 h 1 min, began /) },
+        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* Over after 5 h 1 min or longer, began /) },
       ])
       expect(await count(monitor, 'opened')).toBe(1)
       expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })

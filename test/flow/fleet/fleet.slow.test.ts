@@ -392,7 +392,9 @@ describe('an outage that ended before it was reported', () => {
       send: async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) }),
     }
     expect(await sendNextNotification(sendingThrough(monitor.context, [gateway]))).toBe(true)
-    expect(sent).toEqual([expect.stringMatching(/^WAS DOWN late .* Over after 1 h 5\d min, began /)])
+    expect(sent).toEqual([
+      expect.stringMatching(/^WAS DOWN late .* Over after 1 h 5\d min or longer, began /),
+    ])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
     await monitor.evaluate()
     expect(await monitor.incidents()).toHaveLength(1)

@@ -114,7 +114,7 @@ describe('an SMS about a monitor of a mail system', () => {
       'UP Acme mail since 03:40 UTC, after 28 min or longer. Code K7QX',
     )
     expect(smsText({ ...facts, type: 'resolved', system: among(failing('imap'), member('pop3')) })).toBe(
-      'UP Acme mail smtp since 03:40 UTC, after 28 min; IMAP still down. Code K7QX',
+      'UP Acme mail smtp since 03:40 UTC, after 28 min or longer; IMAP still down. Code K7QX',
     )
   })
 
