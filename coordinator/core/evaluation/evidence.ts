@@ -151,12 +151,17 @@ export type MonitorState = {
   /** The run of failures that is not over or not decided, and the end of those that are (failure-runs.ts). */
   failing?: FollowedRun
   failures_noted_ms?: number
+  /** By probe, the start of its last failure that was its own (own-failures.ts). */
+  own_failures?: Record<string, number>
 }
 
 /** `test_id`: of its first failure. `counts`: it lowers uptime. */
 export type FollowedRun = FailureRun & {
   test_id: string
-  probe_ids: string[]
+  /** By probe, the starts of its first and its last failure. */
+  starts: Record<string, number[]>
+  /** `until_ms` without the time that its pass took. */
+  due_ms: number
   counts: boolean
   is_stored: boolean
 }

@@ -8,18 +8,18 @@ import { isFailure } from '../../../common/outcomes.ts'
 import { type FailureRun, gapsAround } from '../history/failure-run.ts'
 import type { EvaluationEffect, FollowedRun, Moment, MonitorState, VotingLocation } from './evidence.ts'
 import { lastGoodMs } from './incident-opening.ts'
+import { hasPassBetween, type Pass, stillOwn, withoutOwn } from './own-failures.ts'
 import { currentUntilMs, isPass, type TestWithVerdict } from './verdict.ts'
 
 /** `removed_ms`: the start of a stored run that has turned out to be a probe's own, or to start later. */
 export type RunChanges = { state: MonitorState; saved: FailureRun[]; removed_ms: number | null }
 
-type Pass = { probe_id: string; started_ms: number; finished_ms: number }
 /** `is_telling`: it counts even without an incident. */
 type Failure = { probe_id: string; id: string; started_ms: number; until_ms: number; is_telling: boolean }
 
 /** `before` and `after`: the states around one evaluation. */
 export function followFailureRuns(before: MonitorState, after: MonitorState, moment: Moment): RunChanges {
-  const { failing: stored, failures_noted_ms = 0, ...state } = after
+  const { failing: stored, failures_noted_ms = 0, own_failures: knownOwn = {}, ...state } = after
   if (!after.watched) return { state, saved: [], removed_ms: null }
   const { evidence, nowMs } = moment
   // Both lie in the future after the clock was set back.
@@ -34,7 +34,8 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   if (!before.watched)
     notedMs = Math.max(notedMs, ...passes.map(({ started_ms }) => Math.min(started_ms, nowMs)))
   const seen = evidence.locations.flatMap((location) => failuresOf(location, moment))
-  const failures = withoutOwn([...remembered(followed, moment), ...seen], passes)
+  const { others: failures, last } = withoutOwn([...remembered(followed, moment), ...seen], passes, knownOwn)
+  const own_failures = stillOwn(last, evidence)
   const unnoted = failures.filter(({ started_ms }) => started_ms > notedMs)
   const groups = splitIntoRuns(unnoted, passes, isConfirmed)
   const saved: FailureRun[] = []
@@ -56,7 +57,12 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   }
   const isKept = groups[0]?.[0]?.started_ms === stored?.since_ms
   return {
-    state: { ...state, ...(failing && { failing }), ...(notedMs > 0 && { failures_noted_ms: notedMs }) },
+    state: {
+      ...state,
+      ...(failing && { failing }),
+      ...(Object.keys(own_failures).length > 0 && { own_failures }),
+      ...(notedMs > 0 && { failures_noted_ms: notedMs }),
+    },
     saved,
     removed_ms: stored?.is_stored && !isKept && !isConfirmed ? stored.since_ms : null,
   }
@@ -92,34 +98,13 @@ const failuresOf = ({ probe_id, tests }: VotingLocation, { rules }: Moment): Fai
 /** The evidence has only recent tests, so the first and last of a long run stand in for the others. */
 function remembered(run: FollowedRun | undefined, { evidence }: Moment): Failure[] {
   if (run === undefined) return []
-  const { test_id: id, since_ms, last_fail_ms, until_ms, counts: is_telling } = run
+  const { test_id: id, due_ms: until_ms, counts: is_telling } = run
   const first = evidence.locations.flatMap(({ tests }) => tests).find((test) => test.id === id)
   if (first !== undefined && !isUsable(first)) return []
-  return run.probe_ids.flatMap((probe_id) =>
-    [since_ms, last_fail_ms].map((started_ms) => ({ probe_id, id, started_ms, until_ms, is_telling })),
+  return Object.entries(run.starts).flatMap(([probe_id, startsMs]) =>
+    startsMs.map((started_ms) => ({ probe_id, id, started_ms, until_ms, is_telling })),
   )
 }
-
-/** A location that failed before and after a pass elsewhere has a problem of its own. Oldest first. */
-function withoutOwn(failures: readonly Failure[], passes: readonly Pass[]): Failure[] {
-  const sorted = failures.toSorted((a, b) => a.started_ms - b.started_ms)
-  const streaks = Map.groupBy(sorted, ({ probe_id, started_ms }) => {
-    const earlier = passes.filter((pass) => pass.probe_id === probe_id && pass.started_ms < started_ms)
-    return `${probe_id} ${earlier.length}`
-  })
-  const own = new Set(
-    [...streaks.values()].flatMap((streak) =>
-      hasPassBetween(streak[0], streak.at(-1), passes) ? streak : [],
-    ),
-  )
-  return sorted.filter((failure) => !own.has(failure))
-}
-
-/** A test that was still running at either failure may have waited the outage out. */
-const hasPassBetween = (first: Failure | undefined, last: Failure | undefined, passes: readonly Pass[]) =>
-  first !== undefined &&
-  last !== undefined &&
-  passes.some((pass) => pass.started_ms >= first.started_ms && pass.finished_ms < last.started_ms)
 
 type Group = [Failure, ...Failure[]]
 
@@ -156,8 +141,14 @@ function runOf(
     until_ms:
       pass !== undefined && pass.started_ms <= untilMs ? Math.max(untilMs, pass.finished_ms) : untilMs,
     first_pass_ms: pass?.finished_ms ?? null,
+    due_ms: untilMs,
     test_id: id,
-    probe_ids: [...new Set(group.map(({ probe_id }) => probe_id))],
+    starts: Object.fromEntries(
+      [...Map.groupBy(group, ({ probe_id }) => probe_id)].map(([probe_id, own]) => [
+        probe_id,
+        [...own.slice(0, 1), ...own.slice(-1)].map(({ started_ms }) => started_ms),
+      ]),
+    ),
     counts: group.some(({ is_telling }) => is_telling),
   }
 }
@@ -176,6 +167,6 @@ function startOf(sinceMs: number, passes: readonly Pass[], moment: Moment) {
 const isDecided = (run: FollowedRun, passes: readonly Pass[], { evidence, nowMs }: Moment): boolean =>
   evidence.locations.every(({ tests }) => tests.every(({ verdict }) => verdict !== 'waiting')) &&
   (nowMs > run.until_ms ||
-    run.probe_ids.every((id) =>
+    Object.keys(run.starts).every((id) =>
       passes.some((pass) => pass.probe_id === id && pass.started_ms > run.since_ms),
     ))

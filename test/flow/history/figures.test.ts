@@ -59,6 +59,10 @@ test('a location that fails while others pass lowers no uptime', async () => {
   const { story, server, read } = await beginRecord(host, ['eu', 'us', 'ap'])
   server.allows = ['eu', 'us']
   await story.pass(12)
+  // Nor does it once it is alone.
+  for (const probe of story.probes) probe.isOnline = probe.region === 'ap'
+  await story.pass(30, 5)
+  for (const probe of story.probes) probe.isOnline = true
   server.allows = undefined
   await story.pass(6, 2)
   expect((await read()).report).toMatchObject({ uptime: 1, brief_failures: 0 })
