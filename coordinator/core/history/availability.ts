@@ -117,18 +117,18 @@ export function unobservedSpans(
   lost: readonly Span[],
   failures: readonly FailureRun[],
 ): Span[] {
-  const gaps = failures.flatMap((run, index) =>
-    gapsAround(run).map(({ start_ms, end_ms }) => ({
-      // The last pass may lie before an earlier run, whose time is no gap.
-      start_ms: Math.max(start_ms, failures[index - 1]?.until_ms ?? start_ms),
-      end_ms,
-      isAfter: start_ms > run.since_ms,
-    })),
+  const { before = [], after = [] } = Object.groupBy(
+    failures.flatMap((run) =>
+      gapsAround(run).map((gap) => ({ ...gap, isAfter: gap.start_ms > run.since_ms })),
+    ),
+    ({ isAfter }) => (isAfter ? 'after' : 'before'),
   )
-  const failing = merged(downtimes.flatMap(({ shortest }) => shortest))
+  const all = (part: 'shortest' | 'longest') => merged(downtimes.flatMap((one) => one[part]))
+  // The last pass before a run may lie before an earlier run too, whose time is no gap.
   return merged([
-    ...without(merged([...untested, ...gaps]), failing),
-    ...gaps.filter(({ isAfter }) => isAfter),
+    ...without(untested, all('shortest')),
+    ...without(merged(before), all('longest')),
+    ...after,
     ...lost,
   ])
 }

@@ -41,7 +41,8 @@ export function spanFinder<T extends Span>(spans: readonly T[]): (limits: Span) 
   const latestEndsMs: number[] = []
   for (const { end_ms } of sorted) latestEndsMs.push(Math.max(end_ms, latestEndsMs.at(-1) ?? end_ms))
   const firstIndex = (isReached: (index: number) => boolean): number => {
-    let [low, high] = [0, sorted.length]
+    let low = 0
+    let high = sorted.length
     while (low < high) {
       const middle = (low + high) >> 1
       if (isReached(middle)) high = middle

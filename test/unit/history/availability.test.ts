@@ -220,6 +220,12 @@ describe('availability', () => {
       [run(10, 15, 15, null), run(10, 90, 90, 95, true)],
       [0, 16, 0, 2, 69],
     ],
+    [
+      'an unconfirmed incident that is closed, and failures after a gap',
+      [{ ...incident({ kind: 'unconfirmed', good: 10, since: 15, opened: 16, resolved: 18 }), closed: true }],
+      [run(10, 15, 15, null), run(10, 90, 90, 95, true)],
+      [0, 13, 1, 1, 72],
+    ],
     ['failures without an incident', [], [run(10, 15, 16, 17)], [0, 7, 0, 1, 0]],
     ['the failures of a confirmed outage', [outage], [run(100, 105, 140, 146)], [35, 45, 1, 0, 0]],
     ['a probe that breaks in a confirmed outage', [outage], [run(100, 105, 110, 145)], [5, 16, 1, 0, 29]],
