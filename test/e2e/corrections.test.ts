@@ -37,6 +37,7 @@ test.skipIf(chromiumPath === undefined)('an incident and a period of lost mail a
   await page.getByRole('link', { name: 'PAST' }).first().click()
   await page.getByRole('heading', { name: 'Timeline' }).waitFor()
   await correct('No outage')
+  await page.getByText('The operator has marked this as no outage').waitFor()
   await page.getByRole('link', { name: 'Incidents', exact: true }).first().click()
   await page.getByRole('table').getByText('Corrected: no outage').waitFor()
   expect((await ask('GET', '/v1/corrections')).body.data).toMatchObject([{ counts_as: 'none', from: null }])

@@ -81,6 +81,7 @@ export async function buildMonthlyReport(
         id: monitor.id,
         name: monitor.name,
         kind: monitor.kind,
+        mail_system_id: monitor.mail_system_id,
         domain: monitor.domain,
         earlier_domains: monitor.earlier_domains,
         deleted: monitor.deleted_ms !== null,

@@ -108,7 +108,15 @@ function mailSystems({ mail_systems, monitors }: MonthlyReport): Html | null {
     amount(merged_outages),
     lengthOrDash(merged_down_s),
   ])
-  return section('Mail systems', table(['Mail system', '>Outages', '>Downtime'], rows))
+  // Without them, the rows would fall short of the summary.
+  const others = monitors
+    .filter(({ mail_system_id, down_s }) => mail_system_id === null && down_s > 0)
+    .map(({ name, outages, down_s }) => [
+      withNote(name, 'in no mail system'),
+      amount(outages),
+      lengthText(down_s),
+    ])
+  return section('Mail systems', table(['Mail system', '>Outages', '>Downtime'], [...rows, ...others]))
 }
 
 function domainsOf({

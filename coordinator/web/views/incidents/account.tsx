@@ -40,6 +40,7 @@ export function AccountPanel({ incident }: { incident: Incident }) {
   const sent = notificationsOf(state, id).map((one) => one.state + one.delivery)
   const changes = [
     state.loads,
+    incident.correction?.id,
     kind,
     cause.text,
     acknowledged_at,

@@ -48,5 +48,5 @@ test("a customer's outages that overlap count once, and the released sums stay",
 
 test('the page shows the merged figures', async () =>
   expect(await get('&format=html')).toMatch(
-    /Outages<\/dt><dd>3<.*Downtime, at most<\/dt><dd>3 h 30 min<.*Head office/s,
+    /Outages<\/dt><dd>3<.*Downtime, at most<\/dt><dd>3 h 30 min<.*Head office.*in no mail system.*Overlap.*Total/s,
   ))
