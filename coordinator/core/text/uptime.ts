@@ -19,11 +19,11 @@ export const lossPercent = (rate: number): string =>
 const rangeMax = 0.05
 
 /**
- * Whether the lower end of this range may be shown as the uptime. `unconfirmed`: the share in which tests
- * failed without a quorum. It widens the range, but not for lack of data.
+ * Whether the lower end of this range may be shown as the uptime. Failures without a quorum widen the range
+ * too, but after a day of tests that is no lack of data.
  */
-export const isTelling = (min: number, max: number, unconfirmed = 0): boolean =>
-  max - min - unconfirmed <= rangeMax
+export const isTelling = (min: number, max: number, unconfirmedS = 0, observedS = 0): boolean =>
+  max - min - (observedS * secondMs < dayMs ? 0 : unconfirmedS / observedS) <= rangeMax
 
 /** Rounded up to the last unit that is shown, so that an outage never looks shorter than it was. */
 export function outageLength(lengthMs: number): string {

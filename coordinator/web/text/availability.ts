@@ -10,7 +10,7 @@ type Known = Availability | null | undefined
 export function uptimeOf(found: Known): number | null {
   if (!found || found.availability_min === null || found.availability_max === null) return null
   const { availability_min: min, availability_max: max, unconfirmed_failing_s, observed_s } = found
-  return isTelling(min, max, unconfirmed_failing_s / observed_s || 0) ? min : null
+  return isTelling(min, max, unconfirmed_failing_s, observed_s) ? min : null
 }
 
 export function uptimeFigure(found: Known): string {

@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { availability } from '../../../coordinator/core/history/availability.ts'
 import type { Incident } from '../../../coordinator/core/history/downtimes.ts'
 import { outageBounds } from '../../../coordinator/core/history/outage.ts'
+import { isTelling } from '../../../coordinator/core/text/uptime.ts'
 
 const minute = 60_000
 const min = (minutes: number | null): number | null => (minutes === null ? null : minutes * minute)
@@ -292,4 +293,8 @@ describe('availability', () => {
       1000 * minute,
     )
   })
+})
+
+test('one brief failure is too little data for a new monitor, unlike a long unconfirmed outage', () => {
+  expect([isTelling(0.05, 1, 114, 120), isTelling(0.9, 1, 259_200, 2_592_000)]).toEqual([false, true])
 })

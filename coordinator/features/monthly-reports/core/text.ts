@@ -31,11 +31,15 @@ export function targetText({ uptime_target_percent, target_met }: Verdict): stri
 
 export const downtimeText = (downS: number): string => (downS === 0 ? 'None' : `at most ${lengthText(downS)}`)
 
-export const doubtText = ({ unconfirmed_failing_s }: { unconfirmed_failing_s: number }): string | null =>
-  unconfirmed_failing_s === 0
+/** The summary's downtime counts an hour once, however many monitors were down. These times do not. */
+const summed = ({ monitors = [] }: { monitors?: readonly unknown[] }): string =>
+  monitors.length > 1 ? ', added up over all monitors' : ''
+
+export const doubtText = (report: { unconfirmed_failing_s: number; monitors: readonly unknown[] }) =>
+  report.unconfirmed_failing_s === 0
     ? null
-    : `Of the downtime, ${lengthText(unconfirmed_failing_s)} is unconfirmed: tests failed, but too briefly ` +
-      'or at too few locations.'
+    : `Of the downtime, ${lengthText(report.unconfirmed_failing_s)} is unconfirmed${summed(report)}: tests ` +
+      'failed, but too briefly or at too few locations.'
 
 type Excluded = Record<`${'maintenance' | 'paused' | 'pending' | 'unobserved' | 'unconfirmed'}_s`, number>
 
@@ -52,9 +56,9 @@ export function excludedTimes(times: Excluded): [string, string, number][] {
 }
 
 /** `Not counted: 1 h (maintenance), 4 min (setup).` */
-export function excludedText(times: Excluded): string | null {
+export function excludedText(times: Excluded & { monitors?: readonly unknown[] }): string | null {
   const parts = excludedTimes(times).map(([reason, , s]) => `${lengthText(s)} (${reason.toLowerCase()})`)
-  return parts.length === 0 ? null : `Not counted: ${parts.join(', ')}.`
+  return parts.length === 0 ? null : `Not counted${summed(times)}: ${parts.join(', ')}.`
 }
 
 type Listed = {

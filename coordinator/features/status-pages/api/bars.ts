@@ -29,7 +29,7 @@ const daysText = (count: number): string => `${count} ${count === 1 ? 'day' : 'd
 
 function uptimeText({ uptime, uptime_max, unconfirmed_s, observed_s }: PublicMonitor): string {
   if (uptime === null || uptime_max === null) return 'No uptime figure'
-  return isTelling(uptime, uptime_max, unconfirmed_s / observed_s)
+  return isTelling(uptime, uptime_max, unconfirmed_s, observed_s)
     ? `${percent(uptime)} uptime`
     : 'Too little data'
 }
