@@ -37,11 +37,14 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   const { others: failures, last } = withoutOwn([...remembered(followed, moment), ...seen], passes, knownOwn)
   const own_failures = stillOwn(last, evidence)
   const unnoted = failures.filter(({ started_ms }) => started_ms > notedMs)
-  const groups = splitIntoRuns(unnoted, passes, isConfirmed)
+  // Of delayed results, the evidence has only those around a change.
+  const groups = splitIntoRuns(unnoted, passes, isConfirmed || evidence.late_since_ms !== null)
   const saved: FailureRun[] = []
   let failing: FollowedRun | undefined
   for (const [index, group] of groups.entries()) {
-    const found = runOf(group, passes, followed, moment)
+    const nextMs = groups[index + 1]?.[0].started_ms ?? Number.POSITIVE_INFINITY
+    const beforeNext = passes.filter(({ started_ms }) => started_ms < nextMs)
+    const found = runOf(group, beforeNext, followed, moment)
     const counts = found.counts || kinds.some((kind) => kind !== undefined)
     const hasEnded = found.first_pass_ms !== null || index < groups.length - 1
     const hasRecovered = isConfirmed && after.incident === null
@@ -108,12 +111,12 @@ function remembered(run: FollowedRun | undefined, { evidence }: Moment): Failure
 
 type Group = [Failure, ...Failure[]]
 
-/** A gap in the tests ends a run, except in a confirmed outage. */
-function splitIntoRuns(failures: readonly Failure[], passes: readonly Pass[], isConfirmed: boolean): Group[] {
+/** A gap in the tests ends a run, unless `spansGaps`. */
+function splitIntoRuns(failures: readonly Failure[], passes: readonly Pass[], spansGaps: boolean): Group[] {
   const groups: Group[] = []
   for (const failure of failures) {
     const last = groups.at(-1)
-    const isInTime = isConfirmed || last?.some(({ until_ms }) => failure.started_ms <= until_ms)
+    const isInTime = spansGaps || last?.some(({ until_ms }) => failure.started_ms <= until_ms)
     if (last !== undefined && isInTime && !hasPassBetween(last[0], failure, passes)) last.push(failure)
     else groups.push([failure])
   }

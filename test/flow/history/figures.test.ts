@@ -164,3 +164,22 @@ test('a report names the domains of its time, and the billing table the external
     ['external_id', 'Acme'],
   ])
 })
+
+test.each([
+  ['begins', 0],
+  ['was already confirmed', 6],
+])('a long outage that %s while no coordinator runs counts in full', async (_, beforeMinutes) => {
+  const { story, server, read } = await beginRecord(host, ['eu', 'us'], { period_s: 60 })
+  await story.pass(2)
+  server.isUp = false
+  await story.pass(beforeMinutes)
+  story.isRunning = false
+  await story.pass(150)
+  server.isUp = true
+  await story.pass(90)
+  story.isRunning = true
+  await story.pass(6, 2)
+  const { report } = await read()
+  expect(report.outages + report.brief_failures).toBe(1)
+  expect(report.down_s / 60 - beforeMinutes).toSatisfy((minutes: number) => minutes >= 150 && minutes <= 153)
+})
