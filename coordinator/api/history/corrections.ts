@@ -61,7 +61,7 @@ export function registerCorrections(app: ApiServer, context: ApiContext): void {
   routes.show({ summary: 'Show a correction' }, findCorrection)
   routes.create(
     {
-      summary: 'Correct a past incident, or a period of lost mail or brief failures',
+      summary: 'Correct a past incident, lost mail or brief failures',
       description:
         'Uptime, reports and status pages follow. The incident and the results stay as they are. It ' +
         'replaces an earlier correction of the same incident or period.',

@@ -33,7 +33,7 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
   // Failures before the first pass are part of the setup.
   if (!before.watched)
     notedMs = Math.max(notedMs, ...passes.map(({ started_ms }) => Math.min(started_ms, nowMs)))
-  const seen = evidence.locations.flatMap((location) => failuresOf(location, moment))
+  const seen = evidence.locations.flatMap((location) => failuresOf(location, passes, moment))
   const { others: failures, last } = withoutOwn([...remembered(followed, moment), ...seen], passes, knownOwn)
   const own_failures = stillOwn(last, evidence)
   const unnoted = failures.filter(({ started_ms }) => started_ms > notedMs)
@@ -88,14 +88,23 @@ const isUsable = ({ verdict, reason, outcome, steps }: TestWithVerdict): boolean
   verdict === 'fail' ||
   (reason === 'probe_unproven' && isFailure(outcome) && steps.every(({ state }) => state !== 'broken'))
 
-/** Outside incidents, a message that never arrived is lost mail, and greylisting is no failure. */
-const failuresOf = ({ probe_id, tests }: VotingLocation, { rules }: Moment): Failure[] =>
+/**
+ * Outside incidents, a message that never arrived is lost mail, and greylisting is no failure. Nor is a test
+ * that was still trying when a later one had passed.
+ */
+const isTelling = (test: TestWithVerdict, passes: readonly Pass[]): boolean =>
+  test.outcome !== 'timeout' &&
+  test.outcome !== 'blocked' &&
+  !test.maybe_greylisted &&
+  !passes.some((pass) => pass.started_ms >= test.started_ms && pass.finished_ms < test.finished_ms)
+
+const failuresOf = ({ probe_id, tests }: VotingLocation, passes: readonly Pass[], { rules }: Moment): Failure[] =>
   tests.filter(isUsable).map((test) => ({
     probe_id,
     id: test.id,
     started_ms: test.started_ms,
     until_ms: currentUntilMs(test) + rules.period_s * 1000 + minuteMs,
-    is_telling: test.outcome !== 'timeout' && test.outcome !== 'blocked' && !test.maybe_greylisted,
+    is_telling: isTelling(test, passes),
   }))
 
 /** The evidence has only recent tests, so the first and last of a long run stand in for the others. */

@@ -110,7 +110,7 @@ describe('a monitor whose target changes', () => {
       {
         kind: 'resolved',
         text: expect.stringMatching(
-          /^CLOSED Mail of Example \(elsewhere\.example\) at .*: the target was changed\. Code/,
+          /^CLOSED Mail of Example \(customer\.example\) at .*: the target was changed\. Code/,
         ),
       },
     ])

@@ -162,7 +162,7 @@ describe('the page', () => {
     const exact = String.raw`\d\d:\d\d:\d\d UTC[^.]*`
     expect(await read(link)).toMatch(
       new RegExp(
-        `^ DOWN Mail of Example E-mail for customer.example has been down for 20 min\\. ` +
+        `^ DOWN Mail of Example E-mail for customer.example has been down for 20 min or longer\\. ` +
           `The outage began on .*, at ${exact} or earlier\\. Cause: mail accepted, not back in 10 min\\. ` +
           `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now, without waiting\\. ` +
           `All 3 independent test locations confirmed the outage \\(“ap”, “eu” and “us”\\)\\. ` +

@@ -131,7 +131,7 @@ const Monitor = Type.Object({
   kind: field(Text, 'Its type', 'roundtrip'),
   mail_system_id: field(orNull(Id), 'Its mail system at the end of the period', null),
   domain: field(orNull(Text), 'The domain that it tested at the end of the period', 'acme.example'),
-  earlier_domains: Type.Array(Text, { description: 'The other domains that it tested in the period' }),
+  earlier_domains: field(Type.Array(Text), 'The other domains that it tested in the period', ['old.example']),
   deleted: field(Truth, 'Whether it has been deleted since', false),
   ...uptime,
   ...MailLoss.properties,

@@ -37,6 +37,7 @@ const leftOut = {
   installation: ['probes', 'server-windows', 'settings', 'branding'],
   history: [
     'incidents',
+    'corrections',
     'findings',
     'status-updates',
     'server-reports',
@@ -46,6 +47,7 @@ const leftOut = {
     'deletions',
   ],
   actions: [
+    'reports',
     'backups',
     'config',
     'imports',
