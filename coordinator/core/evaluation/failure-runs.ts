@@ -98,7 +98,11 @@ const isTelling = (test: TestWithVerdict, passes: readonly Pass[]): boolean =>
   !test.maybe_greylisted &&
   !passes.some((pass) => pass.started_ms >= test.started_ms && pass.finished_ms < test.finished_ms)
 
-const failuresOf = ({ probe_id, tests }: VotingLocation, passes: readonly Pass[], { rules }: Moment): Failure[] =>
+const failuresOf = (
+  { probe_id, tests }: VotingLocation,
+  passes: readonly Pass[],
+  { rules }: Moment,
+): Failure[] =>
   tests.filter(isUsable).map((test) => ({
     probe_id,
     id: test.id,

@@ -5,7 +5,11 @@ import type { Moment } from '../../../coordinator/core/evaluation/evidence.ts'
 import { followFailureRuns } from '../../../coordinator/core/evaluation/failure-runs.ts'
 import { defaultRules } from '../../support/evaluation/setting.ts'
 
-const timed = (from: number, to: number) => ({ id: `${from}`, started_ms: from * 1000, finished_ms: to * 1000 })
+const timed = (from: number, to: number) => ({
+  id: `${from}`,
+  started_ms: from * 1000,
+  finished_ms: to * 1000,
+})
 const pass = (at: number) => ({ ...timed(at, at + 1), outcome: 'ok', verdict: 'pass', reason: 'returned' })
 const fail = (from: number, to = from + 1, more = {}) => ({
   ...timed(from, to),
@@ -30,7 +34,11 @@ test.each<[string, object[], number[]]>([
     { probe_id: 'eu', tests: [pass(5), ...failures, pass(50)].toReversed() },
     { probe_id: 'us', tests: [pass(30), pass(10)] },
   ]
-  const moment = { rules: defaultRules, evidence: { locations, late_since_ms: null }, nowMs: 60_000 } as Moment
+  const moment = {
+    rules: defaultRules,
+    evidence: { locations, late_since_ms: null },
+    nowMs: 60_000,
+  } as Moment
   const state = { ...initialMonitorState(0), watched: true }
   const { saved } = followFailureRuns(state, state, moment)
   expect(saved.flatMap((run) => [run.last_good_ms, run.first_pass_ms])).toEqual(expected.map((s) => s * 1000))
