@@ -129,7 +129,7 @@ async function correctSome(record: Record, random: Random): Promise<void> {
   expect((await read()).report).toEqual(before)
 }
 
-const seeds = Array.from({ length: Number(process.env['FIGURES_SEEDS'] ?? 4) }, (_, index) => index + 1)
+const seeds = Array.from({ length: Number(process.env.FIGURES_SEEDS ?? 4) }, (_, index) => index + 1)
 
 test.for(seeds)('history %i', { timeout: 120_000 }, async (seed, { onTestFailed }) => {
   const random = new Random(BigInt(seed)).stream('figures')
