@@ -100,11 +100,14 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     const monitors = [{ monitor_id: watched.id, name }]
     const page = await make<{ json_url: string }>('status-pages', { title: name, monitors, published: true })
     // Uptime counts from the end of the first test, so the outage follows a second one.
-    const passes = async () => (await watched.results()).filter(({ outcome }) => outcome === 'ok').length
+    const passes = async (sinceMs = 0) =>
+      (await watched.results()).filter((one) => one.outcome === 'ok' && Date.parse(one.started_at) >= sinceMs)
+        .length
     await watched.until('the first passes', minuteMs, async () => (await passes()) >= vantages)
-    const known = await passes()
+    // An earlier test may pass meanwhile, and the outage would then catch the requested one under way.
+    const askedMs = Date.now()
     await api.post(`/v1/monitors/${watched.id}/test`, {})
-    await watched.until('another pass', minuteMs, async () => (await passes()) >= known + vantages)
+    await watched.until('another pass', minuteMs, async () => (await passes(askedMs)) >= vantages)
     const beganMs = Date.now()
     const repair = await begin(on)
     await until('its time', () => Date.now() >= beganMs + outageMs, { withinMs: 2 * outageMs })
