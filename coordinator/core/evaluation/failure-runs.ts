@@ -5,7 +5,7 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isFailure } from '../../../common/outcomes.ts'
-import { type FailureRun, gapsAround } from '../history/failure-run.ts'
+import { type FailureRun, gapAfter, gapBefore } from '../history/failure-run.ts'
 import type { EvaluationEffect, FollowedRun, Moment, MonitorState, VotingLocation } from './evidence.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { hasPassBetween, type Pass, stillOwn, withoutOwn } from './own-failures.ts'
@@ -56,7 +56,8 @@ export function followFailureRuns(before: MonitorState, after: MonitorState, mom
     }
     notedMs = found.last_fail_ms
     // A confirmed incident has these times itself, but does not know where usable tests were missing.
-    if (counts && (!isConfirmed || gapsAround(found).length > 0)) saved.push(found)
+    const hasGap = gapBefore(found) !== null || gapAfter(found) !== null
+    if (counts && (!isConfirmed || hasGap)) saved.push(found)
   }
   const isKept = groups[0]?.[0]?.started_ms === stored?.since_ms
   return {

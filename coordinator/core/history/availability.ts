@@ -6,7 +6,7 @@
 
 import { lengthMs, merged, type Span, spanFinder, within, without } from '../time/spans.ts'
 import { type Downtime, downtimesOf, type Incident, unconfirmedSpans } from './downtimes.ts'
-import { type FailureRun, gapsAround } from './failure-run.ts'
+import { type FailureRun, gapAfter, gapBefore } from './failure-run.ts'
 import { longestSpan, outageBounds } from './outage.ts'
 
 /** `down`: the parts of it that count in `down_max_ms`. */
@@ -40,6 +40,9 @@ export type Availability<Known extends Incident = Incident> = {
 
 export type Period = Span
 
+const spansOf = (downtimes: readonly Downtime[], part: 'longest' | 'confirmed' | 'shortest'): Span[] =>
+  merged(downtimes.flatMap((one) => one[part]))
+
 /**
  * `period` must not reach into the future. The lists of spans must be merged. An open incident
  * is down until the period ends.
@@ -63,13 +66,12 @@ export function availability<Known extends Incident>(
   const watched = without(without(everWatched, pendingAgain), paused)
   const outsideMaintenance = without(watched, maintenance)
   const downtimes = downtimesOf(incidents, failures, lost)
-  const all = (part: 'longest' | 'confirmed' | 'shortest') => merged(downtimes.flatMap((one) => one[part]))
-  const confirmed = all('confirmed')
-  const notConfirmed = without(all('longest'), confirmed)
+  const shortest = spansOf(downtimes, 'shortest')
+  const notConfirmed = without(spansOf(downtimes, 'longest'), spansOf(downtimes, 'confirmed'))
   // Unconfirmed time in which tests failed, or that later turned out to be an outage, counts as downtime.
   const undecided = without(
     merged(incidents.flatMap(unconfirmedSpans)),
-    merged([...all('shortest'), ...notConfirmed, ...lost]),
+    merged([...shortest, ...notConfirmed, ...lost]),
   )
   const decided = without(outsideMaintenance, undecided)
   const observed = without(decided, unobservedSpans(untested, downtimes, lost, failures))
@@ -81,12 +83,12 @@ export function availability<Known extends Incident>(
     .filter(({ down, times }) => down.length > 0 || overlaps(observedAt, longestSpan(outageBounds(times))))
   const brief = counted.filter((one) => one.incidents.length === 0)
   // The last failures of an incident may have been those of a probe that had broken.
-  const unsure = failures.filter(({ first_pass_ms, until_ms }) => (first_pass_ms ?? 0) > until_ms)
+  const unsure = failures.filter((run) => gapAfter(run) !== null)
   const doubted = [
     ...notConfirmed,
     ...unsure.map((run) => ({ start_ms: run.last_fail_ms, end_ms: run.until_ms })),
   ]
-  const downMinMs = lengthMs(observedIn(without(all('shortest'), merged(doubted))))
+  const downMinMs = lengthMs(observedIn(without(shortest, merged(doubted))))
   const downMaxMs = lengthMs(counted.flatMap(({ down }) => down))
   return {
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
@@ -117,17 +119,12 @@ export function unobservedSpans(
   lost: readonly Span[],
   failures: readonly FailureRun[],
 ): Span[] {
-  const { before = [], after = [] } = Object.groupBy(
-    failures.flatMap((run) =>
-      gapsAround(run).map((gap) => ({ ...gap, isAfter: gap.start_ms > run.since_ms })),
-    ),
-    ({ isAfter }) => (isAfter ? 'after' : 'before'),
-  )
-  const all = (part: 'shortest' | 'longest') => merged(downtimes.flatMap((one) => one[part]))
+  const before = failures.flatMap((run) => gapBefore(run) ?? [])
+  const after = failures.flatMap((run) => gapAfter(run) ?? [])
   // The last pass before a run may lie before an earlier run too, whose time is no gap.
   return merged([
-    ...without(untested, all('shortest')),
-    ...without(merged(before), all('longest')),
+    ...without(untested, spansOf(downtimes, 'shortest')),
+    ...without(merged(before), spansOf(downtimes, 'longest')),
     ...after,
     ...lost,
   ])

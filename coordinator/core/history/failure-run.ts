@@ -15,19 +15,16 @@ export type FailureRun = {
   first_pass_ms: number | null
 }
 
-/** The times before and after a run in which no usable test started. */
-export function gapsAround({ last_good_ms, after_gap, since_ms, until_ms, first_pass_ms }: FailureRun) {
-  return [
-    ...(after_gap && last_good_ms !== null ? [{ start_ms: last_good_ms, end_ms: since_ms }] : []),
-    ...(first_pass_ms !== null && first_pass_ms > until_ms
-      ? [{ start_ms: until_ms, end_ms: first_pass_ms }]
-      : []),
-  ]
-}
+/** The time before a run in which no usable test started, or null. */
+export const gapBefore = ({ last_good_ms, after_gap, since_ms }: FailureRun): Span | null =>
+  after_gap && last_good_ms !== null ? { start_ms: last_good_ms, end_ms: since_ms } : null
+
+/** The same after it, until the next pass. */
+export const gapAfter = ({ until_ms, first_pass_ms }: FailureRun): Span | null =>
+  first_pass_ms !== null && first_pass_ms > until_ms ? { start_ms: until_ms, end_ms: first_pass_ms } : null
 
 /** A pause closes the incident, so the pass after it must not move the end of that outage. */
 export function untilPause(run: FailureRun, pauses: readonly Span[]): FailureRun {
   const startsMs = pauses.flatMap(({ start_ms }) => (start_ms >= run.last_fail_ms ? start_ms : []))
-  const isCutShort = run.first_pass_ms !== null && run.first_pass_ms > run.until_ms
-  return isCutShort ? { ...run, until_ms: Math.min(run.until_ms, ...startsMs) } : run
+  return gapAfter(run) === null ? run : { ...run, until_ms: Math.min(run.until_ms, ...startsMs) }
 }
