@@ -52,7 +52,7 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   test('opens on five domains with a labelled past, a warning, reports and a status page', async () => {
     await awaitAllUp()
     await row('shop.example delivery')
-      .getByText(/^99\.\d+\s%/)
+      .getByText(/^99\.\d+\s%([\d.]+\s% lost)?$/)
       .waitFor()
     await row('clinic.example delivery').getByText('1 warning').waitFor()
     expect(await page.locator('#demo').innerText()).toContain('sample data')

@@ -103,16 +103,16 @@ describe('a period of lost mail', () => {
     ).body.data
 
   test('is either nothing or downtime, and then no lost mail', async () => {
-    const later = { from: iso(lossAt + 600), to: iso(lossAt + 601), lost_messages: 1 }
-    expect(await offered()).toMatchObject([
+    const later = { from: iso(lossAt + 600), to: iso(lossAt + 601), lost_messages: 1, brief_failures: 0 }
+    expect(await offered()).toEqual([
       later,
-      { from: iso(lossAt), to: iso(lossAt + 60), lost_messages: 3 },
+      { from: iso(lossAt), to: iso(lossAt + 60), lost_messages: 3, brief_failures: 0 },
     ])
     await correct(lostHour())
     expect(await figures()).toEqual({ ...asTested, lost_messages: 1 })
     const { body } = await correct({ ...lostHour(), counts_as: 'outage' })
     expect(await figures()).toEqual({ outages: 4, more_down_s: 3600, lost_messages: 1 })
-    expect(await offered()).toMatchObject([later])
+    expect(await offered()).toEqual([later])
     await api.operator('DELETE', `/v1/corrections/${body.id}`)
     expect(await figures()).toEqual(asTested)
   })
