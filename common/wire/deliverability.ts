@@ -22,7 +22,7 @@ export const CheckResult = strict({
 })
 export type CheckResult = Static<typeof CheckResult>
 
-/** Sorted and without TTLs, so that equal records have equal values. No values: there is no such record. */
+/** As published, but sorted and without TTLs. No values: there is no such record. */
 export const DomainRecord = strict({
   kind: literals(...recordKinds),
   /** The DNS name, or the URL of an MTA-STS policy. */

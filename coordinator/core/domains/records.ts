@@ -1,6 +1,7 @@
 /** Distinguishes a changed DNS record from a stale cache and from answers that differ by location. */
 import { createHash } from 'node:crypto'
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
+import { meaningOf } from '../../../common/deliverability/meaning.ts'
 import { dayMs } from '../../../common/durations.ts'
 import type { DomainRecord } from '../../../common/wire/deliverability.ts'
 import type { Observer } from './tally.ts'
@@ -18,8 +19,11 @@ export type RecordChange = Pick<DomainRecord, 'kind' | 'name'> & {
 /** Expires names that are no longer looked up, such as an old DKIM selector. */
 const unseenMsMax = 7 * dayMs
 
-const hashOf = (values: readonly string[]): string =>
-  createHash('sha256').update(JSON.stringify(values.toSorted())).digest('base64url').slice(0, 16)
+const hashOf = (record: DomainRecord): string =>
+  createHash('sha256')
+    .update(JSON.stringify(meaningOf(record)))
+    .digest('base64url')
+    .slice(0, 16)
 
 const keyOf = ({ kind, name }: DomainRecord): string => `${kind} ${name}`
 
@@ -36,7 +40,7 @@ export function withRecords(
     records.set(keyOf(record), next)
     // A new name is not a change, unless it is a DKIM selector that follows another one.
     const before = old ?? (record.kind === 'dkim' ? newestKeyWithoutValues(known) : undefined)
-    if (before !== undefined && hashOf(before.values) !== hashOf(next.values))
+    if (before !== undefined && hashOf(before) !== hashOf(next))
       changes.push({
         kind: record.kind,
         name: record.name,
@@ -59,11 +63,11 @@ function newestKeyWithoutValues(known: readonly KnownRecord[]): KnownRecord | un
 
 function observed(old: KnownRecord | undefined, record: DomainRecord, observer: Observer): KnownRecord {
   const { by, locations, now_ms } = observer
-  const view = hashOf(record.values)
+  const view = hashOf(record)
   const held = Object.entries(old?.views ?? {}).filter(([id]) => locations.some((one) => one.probe_id === id))
   const views = { ...Object.fromEntries(held), [by.probe_id]: view }
   if (old === undefined) return { ...record, seen_ms: now_ms, views }
-  const current = hashOf(old.values)
+  const current = hashOf(old)
   const hasChangedHere = (old.views[by.probe_id] ?? view) !== view
   // A location that still sees its previous values has a stale cache or gets location-specific answers.
   const isOwnView = view !== current && !hasChangedHere && Object.values(views).includes(current)

@@ -1,9 +1,10 @@
 /** Whether a selector has a key that receivers can use (RFC 6376 §3.6.1). */
 
 import { getPublicKey } from 'mailauth/lib/tools.js'
+import { normalKey } from '../../../common/deliverability/meaning.ts'
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { whyMissed } from './near-misses.ts'
-import { normalTags, recordOf } from './records.ts'
+import { recordOf } from './records.ts'
 import {
   absent,
   bad,
@@ -24,8 +25,7 @@ const rsaBitsMin = 1024
 export async function checkDkimKey(name: string, dns: DnsClient): Promise<VerdictWithRecords> {
   const answer = await dns.ask(name, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', name, answer))
-  const values = answer.records.map((text) => normalTags(text))
-  return outcome(await evaluate(name, answer.records), recordOf('dkim', name, values))
+  return outcome(await evaluate(name, answer.records), recordOf('dkim', name, answer.records))
 }
 
 async function evaluate(name: string, texts: readonly string[]): Promise<Verdict> {
@@ -35,7 +35,7 @@ async function evaluate(name: string, texts: readonly string[]): Promise<Verdict
   if (texts.length > 1)
     return unusable(`${name} has ${texts.length} TXT records, and a receiver may read any one of them.`)
   if (text.length > parsedCharsMax) return tooLong(`The record at ${name}`)
-  const tags = normalTags(text).split('; ')
+  const tags = normalKey(text).split('; ')
   // The version is optional, but valid only as the first tag.
   const hasWrongStart = /v\s?=\s?dkim/i.test(text) && tags[0] !== 'v=DKIM1'
   if (hasWrongStart || /[^\t\r\n -~]/.test(text))

@@ -1,6 +1,5 @@
 /** Selects TXT records as strictly as receivers do, and explains those that were meant to be selected. */
 import type { DnsClient } from '../../../common/dns/client.ts'
-import { normalTags } from './records.ts'
 import { quoted } from './verdict.ts'
 
 /** Receivers use what matches `exact`. What matches only `meant` is a near miss. */
@@ -21,7 +20,7 @@ export type Selection = {
   records: string[]
   /** A sentence for each near miss. */
   remarks: string[]
-  /** For the history of a tag list. Near misses are quoted as published, since normalizing would hide why. */
+  /** For the report. Near misses are in quotation marks, which show a space at the start. */
   values: string[]
 }
 
@@ -33,7 +32,7 @@ export function selectRecords(name: string, texts: readonly string[], format: Fo
     remarks: misses.map(
       (text) => `The record ${quoted(text)} at ${name} is ignored: it ${whyMissed(text, format.start)}.`,
     ),
-    values: [...records.map((text) => normalTags(text, 'p')), ...misses.map((text) => `"${text}"`)],
+    values: [...records, ...misses.map((text) => `"${text}"`)],
   }
 }
 

@@ -6,7 +6,7 @@
 import type { DnsClient } from '../../../common/dns/client.ts'
 import { findHost, hasNoAddress } from './mail-hosts.ts'
 import { formats, selectRecords } from './near-misses.ts'
-import { normalSpf, recordOf } from './records.ts'
+import { recordOf } from './records.ts'
 import { evaluatedTerms, ignoredTermRemarks, type SpfTerm, syntaxError } from './spf-record.ts'
 import {
   absent,
@@ -47,10 +47,7 @@ export async function checkSpf(domain: string, dns: DnsClient): Promise<VerdictW
   const answer = await dns.ask(domain, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', domain, answer))
   const { records, remarks } = selectRecords(domain, answer.records, formats.spf)
-  return outcome(
-    withRemarks(await lint(domain, records, dns), remarks),
-    recordOf('spf', domain, records.map(normalSpf)),
-  )
+  return outcome(withRemarks(await lint(domain, records, dns), remarks), recordOf('spf', domain, records))
 }
 
 async function lint(domain: string, records: readonly string[], dns: DnsClient): Promise<Verdict> {

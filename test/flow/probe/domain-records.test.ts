@@ -1,6 +1,7 @@
 /** The domain checks that need only DNS. */
 import { generateKeyPairSync } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { meaningOf } from '../../../common/deliverability/meaning.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
 import { type CheckSetting, checkAcme, soundDomain } from '../../support/probe/domain-check.ts'
@@ -194,7 +195,9 @@ test.each([
 
 test('order, case and whitespace do not count as a change unless they change the meaning', async () => {
   const recordsOf = async (MX: string[], spf: string, dmarc: string) =>
-    (await check({ ...apex({ MX, TXT: [spf] }), '_dmarc.acme.test': { TXT: [dmarc] } })).records
+    (await check({ ...apex({ MX, TXT: [spf] }), '_dmarc.acme.test': { TXT: [dmarc] } })).records.map(
+      meaningOf,
+    )
   const mx = ['10 a.test', '20 b.test']
   const dmarc = 'v=DMARC1; p=none; adkim=s'
   const before = await recordsOf(mx, 'v=spf1 a mx -ip4:192.0.2.1 ~all', dmarc)
@@ -221,4 +224,11 @@ test('huge and binary records give a small, printable report in which a change s
   expect(report.length).toBeLessThan(25_000)
   expect(report).not.toMatch(/[^ -~]|[^\\]\\u00/)
   expect(await reportWith('c')).not.toBe(report)
+})
+
+test('records are reported as they are published', async () => {
+  const [spf, dmarc] = ['v=spf1 MX  include:x.test -all', 'v=DMARC1;adkim=s; p=rej ect;']
+  const { records, said } = await check({ ...apex({ TXT: [spf] }), '_dmarc.acme.test': { TXT: [dmarc] } })
+  expect(records.flatMap(({ values }) => values)).toEqual(expect.arrayContaining([spf, dmarc]))
+  expect(said('dmarc')).toMatch(/^bad dmarc_invalid/)
 })

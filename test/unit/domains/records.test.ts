@@ -50,3 +50,25 @@ test.each([
     changeBefore({ kind: 'mx', last_seen_ms: lastSeen * minuteMs, noticed_ms: noticed * minuteMs }, 0),
   ).toBe(text)
 })
+
+test.each([
+  ['spf', 'v=spf1 include:x.example mx -all', 'v=spf1 MX  +include:x.example -all', false],
+  ['spf', 'v=spf1 mx -ip4:192.0.2.1 ~all', 'v=spf1 -ip4:192.0.2.1 mx ~all', true],
+  [
+    'dmarc',
+    'v=DMARC1; p=none; rua=mailto:a@b,mailto:c@d',
+    'v=DMARC1;rua=mailto:a@b, mailto:c@d ;p = none;',
+    false,
+  ],
+  ['dmarc', 'v=DMARC1; p=reject', 'v=DMARC1;\\u0009p=reject', false],
+  ['dmarc', 'v=DMARC1; p=reject', 'v=DMARC1; p=rej ect', true],
+  ['dmarc', '" v=DMARC1; p=reject"', '"v=DMARC1 ; p=reject"', true],
+  ['dkim', 'v=DKIM1; k=rsa; p=ABCD', 'v=DKIM1; p=AB CD; k=rsa', false],
+] as const)('%s: from "%s" to "%s" is shown, and is a change: %s', (kind, before, after, isChange) => {
+  const by = { region: 'eu', probe_id: 'eu' }
+  const see = (known: KnownRecord[], value: string) =>
+    withRecords(known, [{ kind, name: 'a.example', values: [value] }], { by, locations: [by], now_ms: 1 })
+  const { records, changes } = see(see([], before).records, after)
+  expect(records).toMatchObject([{ values: [after] }])
+  expect(changes).toMatchObject(isChange ? [{ before: [before], after: [after] }] : [])
+})
