@@ -22,13 +22,21 @@ export const unquoted = (text: string): string =>
 /** NFKC, because Japanese and Chinese keyboards type full-width forms of letters and symbols. */
 const plain = (text: string): string => unquoted(oneLine(text.normalize('NFKC')))
 
+/** The address in `Name <address>`. If the name holds another address, the text is a list, and stays whole. */
+function withoutName(text: string): string {
+  const [, name = '', address = text] = /^([^<>]*)<([^<>]*)>$/.exec(text) ?? []
+  const words = name.replace(/^\s*"[^"]*"\s*$/, '').split(/[\s,;'"()]+/)
+  const isOther = (word: string) => /^.+@./.test(word) && word.toLowerCase() !== address.trim().toLowerCase()
+  return words.some(isOther) ? text : address
+}
+
 /** Turns `Scout <scout@Acme.example>` or `mailto:scout@acme.example.` into `scout@acme.example`. */
 export function readMailbox(text: string): string {
   const copied = plain(text).replace(/(?<![\s;,.])[\s;,.]+$/, '')
-  const address = (/<([^<>]*)>$/.exec(copied)?.[1] ?? copied)
+  const address = withoutName(copied)
     .trim()
     .replace(/^mailto:/i, '')
-    .replace(/^([^@]*@[^?]*)\?.*$/, '$1')
+    .replace(/^([^@]*@[^?]*)\?[^@]*$/, '$1')
     .replace(/\.$/, '')
   const at = address.lastIndexOf('@')
   const domain = inAscii(address.slice(at + 1)).toLowerCase()

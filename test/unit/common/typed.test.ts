@@ -42,6 +42,8 @@ describe('a mail address', () => {
     'Scout <scout@acme.example>',
     '"Scout, the" <scout@acme.example>;',
     '<scout@acme.example>',
+    'scout@acme.example <scout@acme.example>',
+    '"ann@acme.example" <scout@acme.example>',
     'mailto:scout@acme.example',
     'MAILTO:scout@acme.example?subject=Test',
     "'scout@acme.example'",
@@ -49,6 +51,17 @@ describe('a mail address', () => {
     'ｓｃｏｕｔ＠ａｃｍｅ.ｅｘａｍｐｌｅ',
   ])('%s', (typed) => {
     expect(readMailbox(typed)).toBe('scout@acme.example')
+  })
+
+  test.each([
+    'Cy <cy@a.example>; Di <di@a.example>',
+    '"Cy" <cy@a.example>, "Di" <di@a.example>',
+    'cy@a.example, Di <di@a.example>',
+    'cy@a.example <di@a.example>',
+    'mailto:cy@a.example?cc=di@a.example',
+  ])('keeps every address of %s, so that it is refused', (typed) => {
+    expect(readMailbox(typed)).toMatch(/cy@a.example.*di@a.example/)
+    expect(mailboxError(readMailbox(typed))).toContain('must be one mail address')
   })
 
   test('with an international domain is converted to ASCII', () => {

@@ -148,3 +148,7 @@ describe('a stored number is classified as it is', () => {
     for (const number of ['+61293744000', '+61912345678']) expect(readPhone(number)).toBe(number)
   })
 })
+
+test('a link with a second number is refused', () => {
+  expect(() => readPhone('tel:+61412345678; +61412345679')).toThrow('write one number')
+})

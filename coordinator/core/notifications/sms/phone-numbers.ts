@@ -107,7 +107,7 @@ function dialledForms(typed: string): string[] {
     .replace(/[\s\p{Cf}]/gu, '')
     // A spreadsheet marks text with an apostrophe.
     .replace(/^["']+|["'.,;]+$/g, '')
-    .replace(/^(?:tel|sms|callto):([^;?]*).*$/i, '$1')
+    .replace(/^(?:tel|sms|callto):([^;?]*)(?:[;?][a-z-]+=.*)?$/i, '$1')
   const digits = (text: string) => text.replace(/[\p{Pd}\u2212()./·]/gu, '').replace(/^\++(00)?/, '+')
   const dialled = digits(plain)
   if (/^\+?\d+$/.test(dialled)) return [...new Set([dialled, digits(plain.replace('(0)', ''))])]
