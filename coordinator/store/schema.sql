@@ -1473,7 +1473,7 @@ grant select, insert, update, delete on probe_requests to mailscout_app;
 
 create table probes (
   id uuid primary key,
-  name text not null unique,
+  name text not null,
   region text not null,
   asn bigint,
   provider text,
@@ -1521,6 +1521,7 @@ create table probes (
   link_host text,
   host_since timestamptz
 );
+create unique index probes_by_name on probes (name) where retired_at is null;
 grant select, insert, update, delete on probes to mailscout_app;
 
 create table queue_samples (

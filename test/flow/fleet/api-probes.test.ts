@@ -131,3 +131,11 @@ test.each(['postfix', 'exim', 'sendmail', 'sink'])(
     expect(after.body.config?.return_domains ?? []).not.toContain(`guide-${system}.probe.example`)
   },
 )
+
+test('the name of a retired probe is free again', async () => {
+  const add = () => api.operator('POST', '/v1/probes', { name: 'oslo-1', region: 'oslo' })
+  const { id } = (await add()).body
+  expect((await add()).body.detail).toBe('name is taken by another probe')
+  await api.operator('DELETE', `/v1/probes/${id}`)
+  expect((await add()).status).toBe(201)
+})
