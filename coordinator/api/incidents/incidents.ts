@@ -45,7 +45,13 @@ const IncidentQuery = query({
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
   domain: Type.Optional(DomainName('Only incidents of the monitors of this domain')),
   open: Type.Optional(field(Truth, 'true: only open incidents; false: only those that have ended')),
-  acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
+  acknowledged: Type.Optional(
+    field(
+      Truth,
+      "true: only acknowledged incidents; false: only the others. For an operator, the team's acknowledgement " +
+        'counts where a team policy runs',
+    ),
+  ),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
   server: Type.Optional(field(Name, 'Filter by `server`', '192.0.2.25')),
   from: Type.Optional(field(Time, 'Exclude incidents that ended before this time')),
@@ -80,7 +86,13 @@ function addReads(app: ApiServer, context: ApiContext): void {
         const time = request.query[name]
         return time === undefined ? undefined : readTime(name, time)
       })
-      const filter = { ...request.query, from_ms, to_ms, domain: domainFilter(request.query.domain) }
+      const filter = {
+        ...request.query,
+        from_ms,
+        to_ms,
+        domain: domainFilter(request.query.domain),
+        is_staff: request.identity.customer_id === null,
+      }
       return showList(
         context,
         request,

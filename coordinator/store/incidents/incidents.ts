@@ -106,6 +106,8 @@ export type IncidentFilter = {
   monitor_id?: string
   open?: boolean
   acknowledged?: boolean
+  /** The reader is of the operator's side, for which the team's acknowledgement counts. */
+  is_staff?: boolean
   kind?: string
   server?: string
   domain?: SearchWord | undefined
@@ -137,6 +139,15 @@ function hadWord(sql: Sql, whose: Whose, word: string): Part {
   return sql`monitor_id in (${everMet(sql, whose, has)}) and ${metThen(sql, has)}`
 }
 
+/** As `acknowledgementFor` in the dashboard. An unconfirmed incident is the team's once that was alerted. */
+function acknowledgedAt(sql: Sql, isStaff = false): Part {
+  if (!isStaff) return sql`i.acknowledged_at`
+  return sql`(
+    select case when count(*) = 0 then i.acknowledged_at else max(team.acknowledged_at) end from escalations team
+    where team.subject_id = i.id and team.owner_id = ${teamId}
+      and (i.kind = 'down' or team.progress->>'alerted_ms' is not null))`
+}
+
 function matches(sql: Sql, whose: Whose, filter: IncidentFilter): Part {
   const { monitor_id, open, acknowledged, kind, server, domain, search = '', from_ms, to_ms } = filter
   const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
@@ -146,7 +157,7 @@ function matches(sql: Sql, whose: Whose, filter: IncidentFilter): Part {
       sql`monitor_id = ${monitor_id}
         and customer_id = (select customer_id from monitors where id = ${monitor_id})`,
     open !== undefined && sql`resolved_at ${isSet(!open)}`,
-    acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
+    acknowledged !== undefined && sql`${acknowledgedAt(sql, filter.is_staff)} ${isSet(acknowledged)}`,
     kind !== undefined && sql`kind = ${kind}`,
     server !== undefined && sql`server = ${server}`,
     domain !== undefined && wasOfDomain(sql, whose, domain),

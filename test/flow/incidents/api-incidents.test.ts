@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
+import { startTeam } from '../../support/alerting/team.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'
@@ -392,4 +393,19 @@ test('a new outage alerts after an acknowledged one, and the third within an hou
   expect(shown).toMatchObject({ decision: 'down', decision_reason: 'flapping' })
   const incident = await api.operator('GET', `/v1/incidents/${shown.incident_id}`)
   expect(incident.body).toMatchObject({ flapping: true, acknowledged_at: null })
+})
+
+test('each side filters by its own acknowledgement, as its rows read', async () => {
+  const monitor = await (await startTeam(api)).watch('both', { isOwn: true })
+  await monitor.goDown()
+  const { key } = (
+    await api.operator('POST', '/v1/api-keys', { scope: 'read', customer_id: monitor.customerId })
+  ).body
+  const [incident] = await monitor.incidents()
+  await monitor.acknowledge(String(incident?.id), 'Ann', 'team')
+  const listedAs = async (ask: Ask, acknowledged: boolean) =>
+    (await ask('GET', `/v1/incidents?customer_id=${monitor.customerId}&acknowledged=${acknowledged}`)).body
+      .data.length
+  expect([await listedAs(api.operator, true), await listedAs(api.operator, false)]).toEqual([1, 0])
+  expect([await listedAs(api.as(key), true), await listedAs(api.as(key), false)]).toEqual([0, 1])
 })
