@@ -15,7 +15,7 @@ import { type DrillRefusal, drillLimits } from '../../core/alerting/drill-limits
 import { type DrillMessage, readDrillMessages } from '../../flow/alerting/drills.ts'
 import { endDrillAs, planDrill, refusalOf, startDrill } from '../../manage/alerting/drills.ts'
 import { found } from '../../manage/errors.ts'
-import { type DrillRow, findDrill, listDrills } from '../../store/alerting/drills.ts'
+import { type DrillRow, findDrill, findDrillOrigin, listDrills } from '../../store/alerting/drills.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
@@ -168,6 +168,7 @@ function showSummary(drill: DrillRow): DrillSummary {
 
 const showDrill = async (sql: Sql, drill: DrillRow) => ({
   ...showSummary(drill),
+  ...(await findDrillOrigin(sql, drill)),
   messages: (await readDrillMessages(sql, drill)).map((message) => showMessage(message, drill)),
 })
 

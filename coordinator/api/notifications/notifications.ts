@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { Notification } from '../../contract/notifications/notifications.ts'
-import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
+import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query, Truth } from '../../contract/schemas.ts'
 import { found } from '../../manage/errors.ts'
 import { findNotifications, listNotifications } from '../../store/notifications/notifications.ts'
 import { rightsOf } from '../access/auth.ts'
@@ -16,6 +16,7 @@ const NotificationsQuery = query({
   contact_id: Type.Optional(
     field(Id, "List what was sent to this contact's destinations, including warnings and drills"),
   ),
+  all: Type.Optional(field(Truth, "Also list the notifications about customers' warnings and drills")),
 })
 
 export function registerNotifications(app: ApiServer, context: ApiContext): void {

@@ -17,6 +17,7 @@ import {
   Seconds,
   Text,
   Time,
+  Truth,
 } from '../schemas.ts'
 import { LadderRecipient } from './ladder.ts'
 
@@ -95,6 +96,8 @@ export type DrillSummary = Static<typeof DrillSummary>
 
 export const Drill = Type.Object({
   ...DrillSummary.properties,
+  has_policy: field(Truth, 'False once its policy has been deleted', true),
+  has_monitor: field(Truth, 'Whether it was started from a monitor that still exists', false),
   messages: Type.Array(DrillMessage, {
     description: 'Those that were sent, and then those that are planned',
   }),

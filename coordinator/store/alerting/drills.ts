@@ -48,6 +48,13 @@ export async function findDrill(sql: Sql, whose: Whose, id: string): Promise<Dri
   return row
 }
 
+export const findDrillOrigin = async (sql: Sql, { escalation_policy_id, monitor_id }: DrillRow) =>
+  only(
+    await sql<{ has_policy: boolean; has_monitor: boolean }[]>`
+      select exists (select from escalation_policies where id = ${escalation_policy_id}) as has_policy,
+        exists (select from monitors where id = ${monitor_id} and deleted_at is null) as has_monitor`,
+  )
+
 /** The team's are listed only if they are asked for, by their owner or their policy. */
 export const listDrills = (sql: Sql, whose: Whose, policyId: string | undefined, paging: Paging) =>
   sql<DrillRow[]>`

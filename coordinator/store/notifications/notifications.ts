@@ -66,19 +66,22 @@ function ending(sql: Sql): Part {
     else 'resolved' end end`
 }
 
-type Filter = { incident_id?: string; finding_id?: string; contact_id?: string }
+type Filter = { incident_id?: string; finding_id?: string; contact_id?: string; all?: boolean }
 
 /** Customers do not see notifications to the operator, which are about the installation. */
 export async function listNotifications(
   sql: Sql,
   reader: { whose: Whose; rights: 'operator' | 'customer' },
-  { incident_id, finding_id, contact_id }: Filter,
+  { incident_id, finding_id, contact_id, all = false }: Filter,
   paging: Paging,
 ): Promise<NotificationRow[]> {
   const isOperator = reader.rights === 'operator'
   // A summary is one message, however many incidents it is about.
   const isSentItself = sql`merged_into is null`
-  const isListed = contact_id === undefined ? sql`incident_id is not null` : sql`kind <> 'reply_answer'`
+  const isListed =
+    contact_id === undefined && !all
+      ? sql`incident_id is not null`
+      : sql`kind <> 'reply_answer' and customer_id is not null`
   const newest = (where: Part) => sql`
     select * from pages
     where ${where} and ${ofCustomer(sql, reader.whose)} and ${olderThan(sql, paging)}

@@ -29,14 +29,18 @@ export function DrillPage({ id }: { id: string }) {
   const about = (
     <>
       Test alerts with the code <span class="code">{drill.code}</span> ·{' '}
-      <a href={policyHrefOf(drill)}>{drill.customer_id === teamId ? 'View team policy' : 'View policy'}</a>
+      {drill.has_policy ? (
+        <a href={policyHrefOf(drill)}>{drill.customer_id === teamId ? 'View team policy' : 'View policy'}</a>
+      ) : (
+        'Its policy has been deleted'
+      )}
     </>
   )
   const tools =
     drill.status === 'running' ? (
       <EndButtons id={id} onEnded={reload} />
     ) : (
-      <RunDrill of={drilledBy(drill)} label="Run it again" />
+      drill.has_policy && <RunDrill of={drilledBy(drill)} label="Run it again" />
     )
   return (
     <Page title={`Drill: ${drill.name}`} about={about} tools={tools}>

@@ -1,23 +1,21 @@
-import { Page } from '../parts/page.tsx'
-import { Empty } from '../parts/panel.tsx'
+import { secondMs } from '../../../common/durations.ts'
+import { apiUrl } from '../api/routes.ts'
+import { Page, PagedList } from '../parts/page.tsx'
 import { NotificationList } from '../parts/sms.tsx'
-import { notificationsInOrder } from '../state/select.ts'
-import { useSession } from '../state/session.tsx'
+import { useRound } from '../state/hooks.ts'
+
+/** Drills and warnings send no events. */
+const renewMs = 5 * secondMs
 
 export function NotificationsPage() {
-  const notifications = notificationsInOrder(useSession().state.notifications.values())
   return (
     <Page
       title="Sent alerts"
-      about="The latest alerts, also those about a recovery. Each incident lists its own."
+      about="Alerts, recoveries, warnings and drills, newest first. Each incident lists its own."
     >
-      <div class="panel">
-        {notifications.length === 0 ? (
-          <Empty title="No alerts yet." />
-        ) : (
-          <NotificationList notifications={notifications} />
-        )}
-      </div>
+      <PagedList path={apiUrl('/pages', { all: true })} version={useRound(renewMs)} empty="No alerts yet.">
+        {(notifications) => <NotificationList notifications={notifications} />}
+      </PagedList>
     </Page>
   )
 }

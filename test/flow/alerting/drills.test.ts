@@ -359,3 +359,16 @@ describe('limits', () => {
     expect((await tryToStart()).body.detail).toMatch(/would alert nobody/)
   })
 })
+
+test('its messages are among the sent alerts, and it says when its policy is gone', async () => {
+  const { monitor, start } = await policy()
+  const drill = await start()
+  await phones.sentAfter(0)
+  const listed = async (query: string) =>
+    (await phones.must('GET', `pages?customer_id=${monitor.customerId}${query}`)).data
+  expect([await listed(''), await listed('&all=true')]).toMatchObject([[], [{ address: alicesPhone }]])
+  expect(await drill.read()).toMatchObject({ has_policy: true })
+  await phones.must('DELETE', `monitors/${monitor.id}`)
+  await phones.must('DELETE', `escalation-policies/${monitor.policyId}`)
+  expect(await drill.read()).toMatchObject({ has_policy: false, has_monitor: false })
+})
