@@ -64,20 +64,16 @@ function Screen({ entrance, look, ...entering }: ScreenProps) {
   // Keep the session, because this user has no API key to sign in with again.
   if (link !== undefined) return <ConfirmLink key={link} signIn={() => signInWith({ link, keep: true })} />
   const { me, public_url, phones_ring, has_sms_gateway, first_run, has_one_customer } = entrance
-  const notice = !phones_ring && <NoChannelNotice me={me} />
   if (me === null)
     return (
-      <>
-        {notice}
-        <SignIn
-          key={round}
-          sentence={sentence}
-          signIn={signIn}
-          signInWithPassword={signInWith}
-          servesCustomers={entrance.serves_customers}
-          ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
-        />
-      </>
+      <SignIn
+        key={round}
+        sentence={sentence}
+        signIn={signIn}
+        signInWithPassword={signInWith}
+        servesCustomers={entrance.serves_customers}
+        ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
+      />
     )
   if (me.must_enrol) return <RequiredEnrolment api={api} onDone={() => void begin()} onSignOut={signOut} />
   return (
@@ -97,7 +93,11 @@ function Screen({ entrance, look, ...entering }: ScreenProps) {
         onRefused={begin}
       >
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
-        {notice && <UnlessNew>{notice}</UnlessNew>}
+        {!phones_ring && (
+          <UnlessNew>
+            <NoChannelNotice me={me} />
+          </UnlessNew>
+        )}
         <SuspensionNotice me={me} />
         {me.customer_id === null && <RestoreNotices />}
         <StaleNotice />

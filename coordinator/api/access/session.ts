@@ -32,19 +32,16 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
   const { authenticator, backing, database, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
-  // A signed-in user may have just added a contact method, so only anonymous requests get the cached value.
-  const hasOthers = async (me: Identity | null) =>
-    me === null
-      ? (await backing()).has_other_channels
-      : await hasOtherChannels(database.system, channelsWithoutAccount(context.settings))
   // The demo has no gateway, but its printed SMS count as sent.
   const unusableChannels = async (hasGateway: boolean) => [
     ...(hasGateway || (await backing()).sms === 'terminal' ? [] : ['sms']),
     ...channelsWithoutAccount(context.settings),
   ]
   const show = async (me: Identity | null) => {
-    const has_sms_gateway = !context.settings.gateways.every(isConsole)
-    const phones_ring = has_sms_gateway || (await hasOthers(me))
+    // A stranger is not told that nobody would be alerted.
+    const has_sms_gateway = me === null || !context.settings.gateways.every(isConsole)
+    const phones_ring =
+      has_sms_gateway || (await hasOtherChannels(database.system, channelsWithoutAccount(context.settings)))
     const first_run = me?.scope === 'operator' && setup.builtIn !== undefined && !context.settings.isConfirmed
     const has_one_customer = me?.customer_id === null && (await hasOneCustomer(database.system))
     const branding = shownBranding(context.branding)

@@ -95,10 +95,10 @@ export const Session = Type.Object({
   ),
   phones_ring: field(
     Truth,
-    'False if no alert can leave: SMS are only printed, and no other channel is in use',
+    'False if no alert can leave: SMS are only printed, and no other channel is in use. True before signing in',
     true,
   ),
-  has_sms_gateway: field(Truth, 'False if SMS are only printed', true),
+  has_sms_gateway: field(Truth, 'False if SMS are only printed. True before signing in', true),
   unusable_channels: Type.Array(Type.String(), {
     description: 'The channels that lack a gateway or an account. Empty before signing in',
     examples: [['voice']],

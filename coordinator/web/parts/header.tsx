@@ -112,13 +112,13 @@ export function StaleNotice() {
   )
 }
 
-export function NoChannelNotice({ me }: { me: Me | null }) {
+export function NoChannelNotice({ me }: { me: Me }) {
   return (
     <aside class="stale no-channel" aria-label="Alert delivery">
       <StateShape shape="alert" />
       <p>
         <strong>Alerts are not being sent.</strong> SMS are only printed, and no contact has another channel.
-        {me !== null && me.scope !== 'read' && (
+        {me.scope !== 'read' && (
           <>
             {' '}
             <a href="#/contacts">Add push, chat or a webhook to a contact</a>

@@ -52,6 +52,11 @@ async function everythingStored(): Promise<string> {
 
 test('the session shows at once that a contact has a working channel', async () => {
   expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: false, has_sms_gateway: false })
+  // A stranger must not learn that nobody would be alerted.
+  expect((await api.as('')('GET', '/session')).body).toMatchObject({
+    phones_ring: true,
+    has_sms_gateway: true,
+  })
   const { body: contact } = await create([providers.methods.ntfy])
   expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: true, has_sms_gateway: false })
   await ask('DELETE', `/v1/contacts/${contact.id}`)
