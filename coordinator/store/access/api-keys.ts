@@ -13,10 +13,12 @@ const columns = (sql: Sql) => sql`
 /** The key behind an account is managed only as a person. */
 export const isNoAccount = (sql: Sql) => sql`not exists (select from accounts where id = api_keys.id)`
 
+/** A removed user leaves a revoked key without an account, which the audit log refers to. */
 export async function listApiKeys(sql: Sql, whose: Whose, paging: Paging): Promise<ApiKeyRow[]> {
   return sql<ApiKeyRow[]>`
     select ${columns(sql)} from api_keys
     where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)} and ${isNoAccount(sql)}
+      and (subject is null or revoked_at is null)
     order by id desc limit ${paging.limit + 1}`
 }
 

@@ -102,3 +102,10 @@ test('an administrator is always left', async () => {
   await Promise.all([ann.ask('POST', removal(ben)), ben.ask('POST', removal(ann))])
   expect((await acme.ask('GET', '/v1/people')).body.data).toHaveLength(1)
 })
+
+test('a removed user is not listed among the API keys', async () => {
+  const person = await addAdmin()
+  await api.operator('POST', removal(person), {})
+  const { data } = (await api.operator('GET', '/v1/api-keys')).body
+  expect(data.map(({ id }: { id: string }) => id)).not.toContain(person.id)
+})

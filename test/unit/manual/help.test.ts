@@ -113,6 +113,7 @@ test.each([
   ['DOWN acme.example: queue stuck. Seen by 3 of 3 locations. Last OK 03:12 UTC. Ack Code K7QX', 'DOWN'],
   ['(repeat) UP OR CLOSED 2 monitors at mx.example', 'CLOSED'],
   ['MONITORING OUTAGE: 12 monitors', 'BLIND'],
+  ['audit log', 'See who changed something'],
   ['Locked out?', 'If you cannot sign in'],
 ])('a search for "%s" begins with %s', (typed, title) => {
   expect(search(typed)[0]?.title).toBe(title)

@@ -36,7 +36,7 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
     if (hosted === undefined && !url.startsWith(`${statusPath}/`)) return false
     const [path = ''] = url.split('?', 1)
     const key = path.split('/', 3)[2] ?? ''
-    const page = hosted ?? directory.byKey.get(key)
+    const page = hosted ?? directory.byKey.get(key.toLowerCase())
     const base = hosted ? pathOnHost(hosted) : `${statusPath}/${key}/`
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     if (!page?.published || !isRead || !`${path}/`.startsWith(base)) send(request, response, notFound)

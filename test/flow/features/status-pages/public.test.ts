@@ -86,6 +86,7 @@ test('a page is off until it is published', async () => {
   for (const file of files) expect((await visit(`/status/acme/${file}`)).status).toBe(404)
   await change({ published: true })
   await answers('/status/acme/', 200)
+  expect((await visit('/status/Acme/')).status).toBe(200)
   expect(await visit('/status/acme')).toMatchObject({ status: 302, headers: { location: 'acme/' } })
   expect((await visit('/status/acme/other')).status).toBe(404)
 })
