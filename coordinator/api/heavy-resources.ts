@@ -10,6 +10,7 @@ import type { ApiServer, RouteContext } from './context.ts'
 import { registerDrains } from './fleet/drains.ts'
 import { registerMailSystems } from './monitors/mail-systems.ts'
 import { registerServerWindows } from './monitors/server-windows.ts'
+import { registerDeletionPreviews } from './operations/deletion-previews.ts'
 import { registerReadiness } from './operations/readiness.ts'
 
 /** Under /v1. */
@@ -22,6 +23,7 @@ export function registerHeavyResources(app: ApiServer, context: RouteContext): v
   registerReadiness(app, context)
   registerAuditLog(app, context)
   registerRemoval(app, context)
+  registerDeletionPreviews(app, context)
   for (const register of features.flatMap(({ heavyRoutes = [] }) => heavyRoutes)) register(app, context)
 }
 

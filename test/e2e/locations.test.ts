@@ -152,10 +152,8 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
       await rowOf('Tokyo').waitFor()
       expect(await ann.page.getByRole('button', { name: 'Replace host' }).count()).toBe(1)
       await rowOf('Tokyo').getByRole('link').first().click()
-      await ann.page
-        .getByRole('region', { name: 'Health' })
-        .getByText('Replace host', { exact: true })
-        .waitFor()
+      await ann.page.getByRole('region', { name: 'Health' }).waitFor()
+      await ann.page.locator('.page-head').getByRole('button', { name: 'Replace host' }).waitFor()
       expect(
         (await ann.page.locator('main').innerText()).match(/^Offline$|is offline/gm)?.length,
       ).toBeLessThan(3)

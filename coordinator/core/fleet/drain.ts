@@ -1,6 +1,7 @@
-/** Predicts what draining a probe does to a monitor, by the rules that then assign it (succession.ts). */
+/** Predicts what draining or losing a probe does to a monitor, by the rules that assign it (succession.ts). */
 
 import { dayMs } from '../../../common/durations.ts'
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { deriveSettings, type Level } from '../monitors/settings/derive.ts'
 import { countLocations, type LocatedMonitor } from '../monitors/settings/locations.ts'
 import type { Wish } from '../monitors/settings/wish.ts'
@@ -38,6 +39,8 @@ export type DrainOutcome = {
   /** Its quorum while they are away. It falls with its locations, unless it is set. */
   quorum: number
   loses_quorum: boolean
+  /** The probes that are expected to test it. */
+  holders: readonly { probe_id: string }[]
 }
 
 export const withDrained = (probes: readonly ProbeCandidate[], probeId: string): ProbeCandidate[] =>
@@ -71,5 +74,42 @@ export function drainOutcome(
     locations,
     quorum,
     loses_quorum: locations < quorum,
+    holders: expected,
   }
+}
+
+export type ProbeLoss =
+  'untested_monitors' | 'unconfirmable_monitors' | 'lowered_quorums' | 'moved_monitors' | 'reduced_monitors'
+
+/** `offline`: it waits for a new key. */
+export type ProbeFate = 'retired' | 'offline' | 'without_mail'
+
+export const withFate = (
+  probes: readonly ProbeCandidate[],
+  probeId: string,
+  fate: ProbeFate,
+): ProbeCandidate[] =>
+  probes.flatMap((probe) => {
+    if (probe.probe_id !== probeId) return probe
+    if (fate === 'retired') return []
+    if (fate === 'offline') return { ...probe, healthy: false }
+    return {
+      ...probe,
+      abilities: { port_25: 'unknown', ...probe.abilities, return_mail: false, relay: null },
+    }
+  })
+
+/** The worst that happens to one of the probe's monitors. `probes` are from `withFate`. */
+export function lossOf(
+  monitor: DrainedMonitor,
+  { probeId, fate }: { probeId: string; fate: ProbeFate },
+  probes: readonly ProbeCandidate[],
+  records?: TrackRecords,
+): ProbeLoss | null {
+  if (fate === 'without_mail' && !sendsMail(monitor.plan.kind)) return null
+  const { holders, quorum, loses_quorum } = drainOutcome(monitor, probeId, probes, records)
+  if (!probes.some((probe) => probe.healthy && isAmong(holders, probe))) return 'untested_monitors'
+  if (loses_quorum) return 'unconfirmable_monitors'
+  if (quorum < monitor.quorum) return 'lowered_quorums'
+  return holders.some((holder) => !isAmong(monitor.current, holder)) ? 'moved_monitors' : 'reduced_monitors'
 }

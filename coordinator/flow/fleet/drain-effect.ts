@@ -1,5 +1,12 @@
-/** What draining a probe does to the monitors. It changes nothing, so it also serves as the preview. */
-import { drainOutcome, withDrained } from '../../core/fleet/drain.ts'
+/** What draining or losing a probe does to the monitors. It changes nothing, so it serves as the preview. */
+import {
+  drainOutcome,
+  lossOf,
+  type ProbeFate,
+  type ProbeLoss,
+  withDrained,
+  withFate,
+} from '../../core/fleet/drain.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Paging } from '../../store/db/listing.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'
@@ -51,4 +58,22 @@ export async function readDrainEffect(
     }
   }
   return effect
+}
+
+/** The names of its monitors, by what happens to them. */
+export async function readProbeLoss(
+  sql: Sql,
+  probeId: string,
+  fate: ProbeFate,
+): Promise<Map<ProbeLoss, string[]>> {
+  const probes = withFate((await readCandidates(sql)).probes, probeId, fate)
+  const names = new Map<ProbeLoss, string[]>()
+  for await (const monitors of readMonitorsOf(sql, [probeId])) {
+    const recordsOf = await readTrackRecords(sql, monitors, () => true)
+    for (const monitor of monitors) {
+      const loss = lossOf(monitor, { probeId, fate }, probes, recordsOf(monitor))
+      if (loss !== null) names.getOrInsert(loss, []).push(monitor.name)
+    }
+  }
+  return names
 }

@@ -4,7 +4,7 @@ import { restartForwards } from '../../flow/monitors/restart.ts'
 import { forwardAccountOf, hidesOwnMail } from '../../settings/forward-mailbox.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 import type { MailAccount } from '../../settings/mail-account.ts'
-import { sealSetting } from '../../settings/stored.ts'
+import { type StoredSettings, sealSetting } from '../../settings/stored.ts'
 import { announce } from '../../store/db/announce.ts'
 import { listProbeAccounts } from '../../store/fleet/probes.ts'
 import { countForwards } from '../../store/monitors/forwards.ts'
@@ -15,6 +15,12 @@ import { readStored, saveAccount } from './settings.ts'
 
 const isSameAddress = (a: { address: string } | null, b: { address: string } | null): boolean =>
   mailboxOf(a?.address ?? '') === mailboxOf(b?.address ?? '')
+
+/** Whether the forwards that exist need another address once this is the mailbox. */
+export function movesForwards(before: StoredSettings, mailbox: ImapMailbox | null): boolean {
+  const was = forwardAccountOf(before)
+  return was !== null && !isSameAddress(was, forwardAccountOf({ ...before, forward_mailbox: mailbox }))
+}
 
 /** Null removes it. `mayRestart`: the operator accepts that all forwards must be set up again. */
 export async function saveForwardMailbox(
@@ -27,8 +33,7 @@ export async function saveForwardMailbox(
   const before = await readStored(tx)
   if (mailbox !== null && hidesOwnMail(mailbox)) await requireNoSender(tx, mailbox, before.mail_account)
   const was = forwardAccountOf(before)
-  const will = forwardAccountOf({ ...before, forward_mailbox: mailbox })
-  const affected = was === null || isSameAddress(was, will) ? 0 : await countForwards(tx.sql)
+  const affected = movesForwards(before, mailbox) ? await countForwards(tx.sql) : 0
   if (affected > 0 && !mayRestart)
     throw fieldError(
       'restart_monitors',

@@ -63,7 +63,8 @@ export function ConfirmButtons({
   act,
   close,
 }: {
-  yes: string
+  /** Null while the action is not possible. */
+  yes: string | null
   no: string
   act: () => Promise<void>
   close: () => void
@@ -71,14 +72,16 @@ export function ConfirmButtons({
   const [doing, start] = useAction(act)
   return (
     <div class="actions">
-      <button
-        type="button"
-        class="button button-danger"
-        aria-disabled={doing.state === 'busy'}
-        onClick={start}
-      >
-        {yes}
-      </button>
+      {yes !== null && (
+        <button
+          type="button"
+          class="button button-danger"
+          aria-disabled={doing.state === 'busy'}
+          onClick={start}
+        >
+          {yes}
+        </button>
+      )}
       {/* biome-ignore lint/a11y/noAutofocus: with this one focused, a hasty Enter does no harm. */}
       <button type="button" class="button" autoFocus onClick={close}>
         {no}

@@ -7,7 +7,7 @@ import { type Collection, CollectionPages } from '../setup/collection.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { AddressLimit, AddToResponder } from './install.tsx'
-import { LastReport, ReporterPage, RevokeWarning } from './reporter-page.tsx'
+import { LastReport, ReporterPage } from './reporter-page.tsx'
 
 const reporters: Collection<CreatedReporter> = {
   path: 'reporters',
@@ -31,7 +31,6 @@ const reporters: Collection<CreatedReporter> = {
       </div>
     </Panel>
   ),
-  DeleteWarning: RevokeWarning,
 }
 
 function Fields() {

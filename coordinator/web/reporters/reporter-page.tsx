@@ -3,7 +3,7 @@
 import type { Reporter } from '../../contract/reporters/reporters.ts'
 import { isCurrent } from '../../core/reporters/evidence.ts'
 import { apiUrl } from '../api/routes.ts'
-import { Confirm } from '../parts/dialog.tsx'
+import { ConfirmDeletion } from '../parts/confirm-deletion.tsx'
 import { LoadingPage } from '../parts/loading-page.tsx'
 import { Page } from '../parts/page.tsx'
 import { Empty } from '../parts/panel.tsx'
@@ -47,9 +47,14 @@ export function ReporterPage({ id }: { id: string }) {
         </>
       }
       tools={
-        <Confirm button="Revoke" title={`Revoke ${name}?`} act={revoke}>
-          <RevokeWarning />
-        </Confirm>
+        <ConfirmDeletion
+          button="Revoke"
+          title={`Revoke ${name}?`}
+          preview={apiUrl('/reporters/:id/deletion', { id })}
+          act={revoke}
+        >
+          <p>Its token stops working, and its history is deleted. The responder keeps replying.</p>
+        </ConfirmDeletion>
       }
     >
       {state === null ? (
@@ -84,7 +89,3 @@ export function LastReport({ reporter: { reported_at } }: { reporter: Reporter }
     </span>
   )
 }
-
-export const RevokeWarning = () => (
-  <p>Its token stops working, its warnings close and its history is deleted. The responder keeps replying.</p>
-)

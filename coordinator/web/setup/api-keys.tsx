@@ -48,10 +48,7 @@ export const apiKeys: Collection<ApiKey> = {
   deletion: { verb: 'Revoke', isDone: ({ revoked_at }) => revoked_at !== null },
   DeleteWarning: ({ item }) => (
     <>
-      <p>
-        Within 5 seconds, API requests with this key are rejected and its sessions are signed out. Its audit
-        log entries are kept.
-      </p>
+      <p>Within 5 seconds, API requests with this key are rejected. Its audit log entries are kept.</p>
       {useSession().me.key_id === item.id && (
         <p class="tone-bad strong">You are signed in with this key. Make sure you have another one.</p>
       )}

@@ -9,7 +9,7 @@ import type { Cost } from '../costs/cost.ts'
 import { Form } from '../forms/form.tsx'
 import type { FieldError, Values } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
-import { Confirm } from '../parts/dialog.tsx'
+import { ConfirmDeletion } from '../parts/confirm-deletion.tsx'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { useShowSecrets } from '../parts/new-secrets.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
@@ -23,9 +23,9 @@ type Item = { id: string; name?: string | null; title?: string | null; customer_
 export type FieldsProps = { customerId: string | undefined; isNew: boolean }
 
 type Listed<U = ListUrl> = U extends `/${infer P}` ? P : never
-type Deleted<R = ApiRequest> = R extends `DELETE /${infer P}/:id` ? P : never
+type Previewed<R = ApiRequest> = R extends `GET /${infer P}/:id/deletion` ? P : never
 type Created<R = ApiRequest> = R extends `POST /${infer P}` ? P : never
-type CollectionPath = Listed & Created & Deleted
+type CollectionPath = Listed & Created & Previewed
 
 export type Collection<T extends Item> = {
   /** The path below /v1, and in the dashboard's URL. */
@@ -69,8 +69,8 @@ export type Collection<T extends Item> = {
   fixed?: { is: (item: T) => boolean; Notice: ComponentType }
   /** For resources whose removal is not called "Delete". */
   deletion?: { verb: string; isDone?: (item: T) => boolean }
-  /** Explains the consequences in the deletion dialog. */
-  DeleteWarning: ComponentType<{ item: T }>
+  /** What holds for every such deletion. The dialog gets the item's own consequences from the server. */
+  DeleteWarning?: ComponentType<{ item: T }>
 }
 
 type Of<T extends Item> = { of: Collection<T> }
@@ -266,7 +266,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const form = (
     <div class="panel stack" onInput={() => setSaved(false)}>
       <Form<ApiRequest, T>
-        key={JSON.stringify(item)}
+        key={item.id}
         request={`PATCH /${of.path}/:id` as ApiRequest}
         id={id}
         initial={item}
@@ -296,9 +296,14 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         !isDone?.(item) && (
           <>
             {of.Actions && <of.Actions item={item} />}
-            <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>
-              <of.DeleteWarning item={item} />
-            </Confirm>
+            <ConfirmDeletion
+              button={verb}
+              title={`${verb} ${nameOf(item)}?`}
+              preview={apiUrl<`/${CollectionPath}/:id/deletion`>(`/${of.path}/:id/deletion`, { id })}
+              act={remove}
+            >
+              {of.DeleteWarning ? <of.DeleteWarning item={item} /> : <p>This cannot be undone.</p>}
+            </ConfirmDeletion>
           </>
         )
       }

@@ -65,9 +65,8 @@ export const contacts: Collection<Contact> = {
   Related: ContactAlerts,
   DeleteWarning: () => (
     <p>
-      This deletes the contact and its destinations. Alerts already sent are kept with their incidents, until
-      the operator erases the contact under <strong>Settings → Deleted</strong>. Remove the contact from all
-      escalation policies first.
+      No policy or schedule uses this contact. Alerts that it was sent are kept with their incidents, until
+      the operator erases the contact under <strong>Settings → Deleted</strong>.
     </p>
   ),
 }

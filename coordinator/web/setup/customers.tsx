@@ -15,7 +15,7 @@ import { nodeAt } from '../forms/values.ts'
 import { LabelLinks } from '../parts/labels.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useDebounced, useLoad } from '../state/hooks.ts'
-import { type NamedList, useAll } from '../state/lists.ts'
+import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { modeNames } from '../text/kinds.ts'
 import type { Collection } from './collection.tsx'
@@ -81,13 +81,7 @@ export const customers: Collection<Customer> = {
   ),
   DeleteWarning: ({ item }) => (
     <>
-      <p>This permanently deletes the customer, along with:</p>
-      <ul class="bullets">
-        <li>{several(item.monitors, 'monitor')}; open incidents are closed</li>
-        <Named path="/contacts" what="contacts" of={item} />
-        <Named path="/escalation-policies" what="escalation policies" of={item} />
-        <li>mail systems, maintenance windows and API keys</li>
-      </ul>
+      <p>This cannot be undone.</p>
       <Leftovers customerId={item.id} />
       <p>
         Incidents, sent alerts and the audit log are kept, with their names and phone numbers. You can erase
@@ -102,16 +96,6 @@ const modeRank = ({ mode }: ServiceLevel): number => Object.keys(modeNames).inde
 
 const monitorText = ({ monitors, monitors_paused }: Customer): string =>
   `${several(monitors, 'monitor')}${monitors_paused > 0 ? `, ${monitors_paused} paused` : ''}`
-
-function Named({ path, what, of }: { path: NamedList; what: string; of: Customer }) {
-  return (
-    <li>
-      <Loaded of={useAll(path, of.id)} what={what}>
-        {(items) => `${what}: ${items.map(({ name }) => name).join(', ') || 'none'}`}
-      </Loaded>
-    </li>
-  )
-}
 
 export function CustomerFields() {
   const { schema } = useForm()

@@ -22,5 +22,4 @@ export const mailSystems: Collection<MailSystem> = {
         <GroupPath of={{ customer_id: item.customer_id, group: item.name }} />
       </Panel>
     ) : null,
-  DeleteWarning: () => <p>Its monitors are kept. They will alert separately, unless they share a server.</p>,
 }

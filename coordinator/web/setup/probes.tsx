@@ -3,10 +3,11 @@ import type { Probe } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { Ask, Folded } from '../forms/layout.tsx'
 import { Mark } from '../parts/mark.tsx'
-import { aboutProbes } from '../text/probe-health.ts'
+import { aboutProbes, retirementText } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
-import { Effect } from './probes/drain.tsx'
+import { HostButtons } from './probes/enroll-again.tsx'
+import { useEnrollment } from './probes/enrollment.ts'
 import { useLive } from './probes/live.ts'
 import { ProbePage } from './probes/probe-page.tsx'
 import { PublicUrlFirst } from './probes/public-url-first.tsx'
@@ -42,17 +43,8 @@ export const probes: Collection<Probe> = {
   Created,
   Layout: ProbePage,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
-  DeleteWarning: ({ item }) => (
-    <>
-      <p>A retired probe can never reconnect. Its results are kept.</p>
-      <Effect probe={item} />
-      <p>
-        To move it to another host, use{' '}
-        <strong>{useLive(item).state === 'lost' ? 'Replace host' : 'Re-enroll'}</strong> on its page instead.
-        Then no responder needs an update.
-      </p>
-    </>
-  ),
+  Actions: ({ item }) => <HostButtons probe={useLive(item)} />,
+  DeleteWarning: ({ item }) => <p>{retirementText(useLive(item))}</p>,
 }
 
 /** Its health is on the page itself. */
@@ -70,7 +62,7 @@ function Created({ item }: { item: Probe }) {
   const probe = useLive(item)
   return (
     <>
-      <ProbeSetup item={item} />
+      <ProbeSetup item={item} enrollment={useEnrollment(item)} />
       {probe.state === 'connected' && <RolloutPanel key={probe.return_address} />}
     </>
   )

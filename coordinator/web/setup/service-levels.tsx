@@ -84,5 +84,5 @@ export const serviceLevels: Collection<ServiceLevel> = {
   ),
   costs: teamCosts,
   Summary: ({ item }) => `${levelText(item)}, ${item.sms_per_day} SMS per day`,
-  DeleteWarning: () => <p>Move any customers on this service level to another one first.</p>,
+  DeleteWarning: () => <p>No customer has this service level.</p>,
 }

@@ -1,5 +1,6 @@
 /** Text for a probe's setup and volume. Its problems come worded from the coordinator. */
 
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
 import { timeOf } from './time.ts'
@@ -21,3 +22,12 @@ export const probeVolumeText = ({ messages_per_day: { relay, return_mailbox } }:
     ...(relay === null ? [] : [`${amount(relay)} through the relay`]),
     ...(return_mailbox === null ? [] : [`${amount(return_mailbox)} into the return mailbox`]),
   ].join(', ')
+
+export function retirementText({ id, state }: Pick<Probe, 'id' | 'state'>): string {
+  if (id === builtInProbeId)
+    return 'The built-in probe never starts again, so only probes on other hosts run tests. Its results are kept.'
+  const forGood = 'A retired probe can never connect again. Its results are kept.'
+  return state === 'pending'
+    ? forGood
+    : `${forGood} To move it to another host, use “Replace host” instead. Then no responder needs an update.`
+}

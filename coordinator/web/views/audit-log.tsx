@@ -1,12 +1,12 @@
 import type { AuditLine } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
-import { monitorHref, reporterHref, settingsHref } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { byId, type Column, Table } from '../parts/table.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { auditHref } from '../text/audit-log.ts'
 
 export function AuditLog() {
   const path = apiUrl('/audit-log', { customer_id: useSession().route.params.customer })
@@ -64,30 +64,11 @@ function Change({ actor, action, object, object_name, detail }: AuditLine) {
   const what = isSettings
     ? `the ${kind}`
     : `${isWarning ? 'a warning of' : readable(kind)} ${object_name ?? `…${id.slice(-6)}`}`
-  const href = isWarning
-    ? detail.reporter_id
-      ? reporterHref(String(detail.reporter_id))
-      : detail.monitor_id
-        ? monitorHref(String(detail.monitor_id))
-        : '#/warnings'
-    : isSettings
-      ? settingsHref()
-      : kind === 'person'
-        ? `#/people/${id}`
-        : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+  const href = auditHref({ object, action, detail })
   return (
     <>
       <strong>{withShortIds(actor)}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-      {kind === 'sign_in' ? (
-        object_name
-      ) : ['delete', 'remove', 'erase'].includes(verb) ||
-        ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key', 'backup', 'restore'].includes(
-          kind,
-        ) ? (
-        what
-      ) : (
-        <a href={href}>{what}</a>
-      )}
+      {kind === 'sign_in' ? object_name : href === null ? what : <a href={href}>{what}</a>}
       {Object.keys(detail).length > 0 && (
         <details class="quiet">
           <summary class="small">Details</summary>

@@ -9,7 +9,7 @@ import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
 import { byId, type Column, Table } from '../parts/table.tsx'
 import { Moment } from '../parts/time.tsx'
-import { ReplaceHost } from '../setup/probes/enroll-again.tsx'
+import { ReplaceLostHost } from '../setup/probes/enroll-again.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
@@ -115,7 +115,7 @@ function Actions({ warning }: { warning: Warning }) {
   return (
     <div class="warning-actions">
       {awaitsAnswer && <ActionButton id={warning.id} verb="acknowledge" label="Acknowledge" />}
-      <ReplaceHost id={warning.probe_id} />
+      <ReplaceLostHost id={warning.probe_id} />
       <ActionButton
         id={warning.id}
         verb={warning.muted ? 'unmute' : 'mute'}

@@ -362,10 +362,11 @@ const steps: Steps = {
   },
 
   async 'deleting says what stands against it, and what goes with it'({ ann }) {
-    await ann.press('Contacts', 'Night shift', 'Delete', 'Delete now')
-    await ann.isRefused('remove it there first')
-    await ann.press('Cancel', 'Customers', 'Acme', 'Edit', 'Delete')
-    await ann.see('contacts: Night shift')
+    await ann.press('Contacts', 'Night shift', 'Delete')
+    await ann.see('remove it there first')
+    assert.equal(await ann.page.getByRole('button', { name: 'Delete now' }).count(), 0)
+    await ann.press('Close', 'Customers', 'Acme', 'Edit', 'Delete')
+    await ann.see('1 contact will be deleted. Night shift')
     await ann.look('customer-delete')
     await ann.press('Delete now')
     await ann.see('No customers yet.')

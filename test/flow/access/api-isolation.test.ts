@@ -161,7 +161,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||
-      /\/(availability|certificate-changes|counts|failure-periods|history|preview|progress|report-records|time-changes)$/.test(
+      /\/(availability|certificate-changes|counts|deletion|failure-periods|history|preview|progress|report-records|time-changes)$/.test(
         url,
       )
     )

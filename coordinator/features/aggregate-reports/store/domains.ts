@@ -224,3 +224,6 @@ export async function deleteSomeReports(sql: Sql, customerId: string): Promise<b
     reports.count === reportsPerStep || (await sql`delete from report_domains where id = ${some}`).count > 0
   )
 }
+
+export const domainsWithReports = (sql: Sql, customerId: string) =>
+  sql`select name from report_domains where customer_id = ${customerId}`

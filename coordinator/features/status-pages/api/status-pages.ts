@@ -3,6 +3,7 @@ import { isoTime } from '../../../../common/durations.ts'
 import { change } from '../../../api/change.ts'
 import type { ApiContext, ApiServer } from '../../../api/context.ts'
 import { withEtag } from '../../../api/etag.ts'
+import { registerDeletionPreview } from '../../../api/operations/deletion-previews.ts'
 import { resourceRoutes } from '../../../api/resource.ts'
 import { query } from '../../../contract/schemas.ts'
 import {
@@ -17,7 +18,12 @@ import {
 import { fileNames, urlOf } from '../core/address.ts'
 import { changeStatusPage, createStatusPage, removeStatusPage, renewLink } from '../manage/status-pages.ts'
 import { changeUpdate, postUpdate, removeUpdate } from '../manage/status-updates.ts'
-import { findStatusPage, listStatusPages, type StatusPageRow } from '../store/pages.ts'
+import {
+  dependentsOfStatusPage,
+  findStatusPage,
+  listStatusPages,
+  type StatusPageRow,
+} from '../store/pages.ts'
 import { findStatusUpdate, listStatusUpdates, type StatusUpdateRow } from '../store/updates.ts'
 
 export function registerStatusPages(app: ApiServer, context: ApiContext): void {
@@ -50,6 +56,15 @@ export function registerStatusPages(app: ApiServer, context: ApiContext): void {
     renewLink,
   )
   routes.remove({ summary: 'Delete a status page and its updates' }, removeStatusPage)
+  registerDeletionPreview(app, context, {
+    path: '/status-pages/:id',
+    name: 'status page',
+    async preview(tx, actor, page) {
+      const updates = await dependentsOfStatusPage(tx.sql, page.id)
+      await removeStatusPage(tx, actor, page)
+      return updates
+    },
+  })
   registerUpdates(app, context)
 }
 

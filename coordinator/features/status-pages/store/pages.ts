@@ -1,4 +1,5 @@
 import type { Sql } from '../../../store/db/connection.ts'
+import { readConsequences } from '../../../store/db/consequences.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../../../store/db/listing.ts'
 import type { Narrowed } from '../../../store/db/narrowed.ts'
 import type { Tables } from '../../../store/tables.ts'
@@ -71,3 +72,22 @@ export const readAddresses = (sql: Sql, ids: string[] | null): Promise<PageAddre
   sql<PageAddress[]>`
     select ${addressColumns(sql)} from status_pages
     where (published or host is not null) and ${ids === null ? sql`true` : sql`id = any(${ids}::uuid[])`}`
+
+export const pagesOfCustomer = (sql: Sql, customerId: string) =>
+  sql`select title from status_pages where customer_id = ${customerId}`
+
+/** `isAlone`: the page lists no other monitor. */
+export const pagesListing = (
+  sql: Sql,
+  customerId: string,
+  monitorId: string,
+  { isAlone }: { isAlone: boolean },
+) =>
+  sql`
+    select title from (${rows(sql)} where customer_id = ${customerId}) page
+    where monitors @> ${sql.json([{ monitor_id: monitorId }])} and (jsonb_array_length(monitors) = 1) = ${isAlone}`
+
+export const dependentsOfStatusPage = (sql: Sql, id: string) =>
+  readConsequences(sql, {
+    deleted_updates: sql`select title from status_updates where status_page_id = ${id}`,
+  })

@@ -55,7 +55,7 @@ export const policies: Collection<EscalationPolicy> = {
   },
   Actions: ({ item }) => <RunDrill of={{ policy: item.id }} />,
   Related: ({ item }) => <PolicyDrills policyId={item.id} />,
-  DeleteWarning: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
+  DeleteWarning: () => <p>No monitor uses it. Its contacts are kept.</p>,
 }
 
 function Fields({ customerId = '' }: FieldsProps) {

@@ -55,8 +55,8 @@ export function DrainPanel({ probe }: { probe: Probe }) {
         </div>
       ) : (
         <p class="quiet">
-          Take the probe out of service before you restart or upgrade it. Its monitors move to other probes,
-          and you are not alerted while it is offline.
+          Take the probe out of service before you restart or upgrade it. Its monitors move to other probes
+          where there are any, and you are not alerted while it is offline.
         </p>
       )}
       <ActionError of={[ending]} />
@@ -64,7 +64,7 @@ export function DrainPanel({ probe }: { probe: Probe }) {
   )
 }
 
-export function Effect({ probe }: { probe: Probe }) {
+function Effect({ probe }: { probe: Probe }) {
   const { api } = useSession()
   const [cursor, setCursor] = useState('')
   const path = apiUrl('/probes/:id/drain', { id: probe.id, limit: pageSize, cursor })

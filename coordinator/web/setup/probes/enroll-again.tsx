@@ -6,14 +6,29 @@ import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import type { Probe } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { settingsHref } from '../../links.ts'
+import { Consequences } from '../../parts/confirm-deletion.tsx'
 import { Confirm } from '../../parts/dialog.tsx'
+import { Loaded } from '../../parts/panel.tsx'
+import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { showEnrollment } from './enrollment.ts'
 
-/** Shows nothing unless the probe is lost. */
-export function ReplaceHost({ id }: { id: string | null }) {
+/** Remedies name both, so the probe's page has both. Before it enrolls, they are part of the installation. */
+export const HostButtons = ({ probe }: { probe: Probe }) =>
+  probe.state === 'pending' ? null : (
+    <>
+      <ReplaceHost probe={probe} />
+      <ReEnroll probe={probe} />
+    </>
+  )
+
+/** For lists. Shows nothing unless the probe is lost. */
+export function ReplaceLostHost({ id }: { id: string | null }) {
   const probe = useSession().state.probes?.get(id ?? '')
-  if (probe?.state !== 'lost') return null
+  return probe?.state === 'lost' ? <ReplaceHost probe={probe} /> : null
+}
+
+function ReplaceHost({ probe }: { probe: Probe }) {
   return (
     <EnrollAgain probe={probe} button="Replace host" title={`Replace the host of ${probe.name}?`}>
       <p>
@@ -32,7 +47,7 @@ export const ReEnroll = ({ probe }: { probe: Probe }) => (
   <EnrollAgain probe={probe} button="Re-enroll" title={`Re-enroll ${probe.name}?`}>
     <p>
       This creates a new command, and the previous one stops working.{' '}
-      {probe.state !== 'pending' && 'The probe is disconnected until you have run the new one.'}
+      {probe.state !== 'pending' && 'The probe cannot connect until you have run the new one.'}
     </p>
   </EnrollAgain>
 )
@@ -47,6 +62,7 @@ function EnrollAgain({ probe: { id, state }, children, ...text }: Props) {
   return (
     <Confirm {...text} act={enroll}>
       {children}
+      {state === 'connected' && <Meanwhile id={id} />}
       {isLocal(publicUrl) && (
         <p class="notice tone-warn">
           <span>
@@ -56,5 +72,22 @@ function EnrollAgain({ probe: { id, state }, children, ...text }: Props) {
         </p>
       )}
     </Confirm>
+  )
+}
+
+function Meanwhile({ id }: { id: string }) {
+  const { api } = useSession()
+  const path = apiUrl('/probes/:id/key/deletion', { id })
+  return (
+    <Loaded of={useLoad(() => api.get(path), path)} what="the consequences">
+      {({ consequences }) =>
+        consequences.length > 0 && (
+          <div>
+            <p>Until the probe is back:</p>
+            <Consequences of={consequences} />
+          </div>
+        )
+      }
+    </Loaded>
   )
 }

@@ -8,10 +8,9 @@ let onItsWay: Probe | undefined
 
 export function showEnrollment(enrollment: Probe): void {
   if (openPage?.id === enrollment.id) openPage.show(enrollment)
-  else {
-    onItsWay = enrollment
-    location.hash = probeHref(enrollment.id)
-  }
+  else onItsWay = enrollment
+  // The page that has just created the probe shows the command itself.
+  if (!location.hash.startsWith('#/probes/new')) location.hash = probeHref(enrollment.id)
 }
 
 /** `item` has the command if the probe has just been created. */

@@ -5,9 +5,11 @@ import type { Probe } from '../../api/resources.ts'
 import { probeHref } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
 import { Tabs, useTab } from '../../parts/tabs.tsx'
+import { useNow } from '../../state/hooks.ts'
+import { isDrained } from '../../text/probe-health.ts'
 import { ProbeOverview } from '../../views/locations/probe-overview.tsx'
 import { DrainPanel } from './drain.tsx'
-import { ReEnroll } from './enroll-again.tsx'
+import { useEnrollment } from './enrollment.ts'
 import { ProbeFacts } from './facts.tsx'
 import { UpgradePanel } from './install.tsx'
 import { useLive } from './live.ts'
@@ -22,6 +24,8 @@ const tabs = [
 export function ProbePage({ item, form }: { item: Probe; form: ComponentChildren }) {
   const probe = useLive(item)
   const tab = useTab(tabs).id
+  const enrollment = useEnrollment(item)
+  const isOutOfService = isDrained(probe, useNow())
   // Whoever has just run the install command goes on with its checks and mail settings, on the same page.
   const isInstalling = useRef(false)
   isInstalling.current ||= probe.state === 'pending'
@@ -32,28 +36,27 @@ export function ProbePage({ item, form }: { item: Probe; form: ComponentChildren
         {form}
       </>
     )
-  if (isInstalling.current)
-    return (
-      <>
-        <ProbeSetup item={item} />
-        {form}
-      </>
-    )
   return (
     <>
       <Tabs label="Probe" href={probeHref(item.id)} tabs={tabs} />
-      {tab === '' && (
+      {tab === '' && isInstalling.current && (
+        <>
+          {isOutOfService && <DrainPanel probe={probe} />}
+          <ProbeSetup item={item} enrollment={enrollment} />
+        </>
+      )}
+      {tab === '' && !isInstalling.current && (
         <ProbeOverview id={item.id}>
           {probe.state === 'connected' && <ProbeSetup item={item} only="checks" />}
         </ProbeOverview>
       )}
-      {tab === 'mail' && <ProbeSetup item={item} only="mail" />}
+      {tab === 'mail' && <ProbeSetup item={item} enrollment={enrollment} only="mail" />}
       {tab === 'host' && (
         <>
-          <Panel title="Host" tools={<ReEnroll probe={probe} />}>
+          <Panel title="Host">
             <ProbeFacts probe={probe} />
           </Panel>
-          <DrainPanel probe={probe} />
+          {(probe.state !== 'pending' || isOutOfService) && <DrainPanel probe={probe} />}
           <UpgradePanel probe={probe} />
           {form}
         </>

@@ -7,7 +7,6 @@ import { useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Checks } from './checks.tsx'
 import { ReEnroll } from './enroll-again.tsx'
-import { useEnrollment } from './enrollment.ts'
 import { InstallCommand } from './install.tsx'
 import { useLive } from './live.ts'
 import { MailPanel } from './mail.tsx'
@@ -15,11 +14,12 @@ import { recommendedWay } from './mail-fields.tsx'
 
 const reloadMs = 2000
 
-/** `item` has the command if the probe has just been created. A tab of its page shows `only` one part. */
-export function ProbeSetup({ item, only }: { item: Probe; only?: 'checks' | 'mail' }) {
+type Props = { item: Probe; enrollment?: Probe | undefined; only?: 'checks' | 'mail' }
+
+/** `enrollment` has the command. A tab of its page shows `only` one part. */
+export function ProbeSetup({ item, enrollment, only }: Props) {
   const { api } = useSession()
   const probe = useLive(item)
-  const enrollment = useEnrollment(item)
   const path = apiUrl('/probes/:id/checks', { id: item.id })
   const key = probe.state === 'retired' ? null : path
   const [loading, reload] = useLoad(() => api.get(path), key, useRound(reloadMs))

@@ -9,7 +9,7 @@ import { apiUrl } from '../../api/routes.ts'
 import { Switch } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
-import { Confirm } from '../../parts/dialog.tsx'
+import { ConfirmDeletion } from '../../parts/confirm-deletion.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -40,13 +40,14 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
     leave()
   }
   const tools = mailbox && (
-    <Confirm button="Remove" title="Remove the forward mailbox?" act={remove}>
-      <p>
-        {monitors === 0
-          ? 'No monitor uses it.'
-          : `Monitors that use it (${monitors}) alert nobody until their forwards have a new address.`}
-      </p>
-    </Confirm>
+    <ConfirmDeletion
+      button="Remove"
+      title="Remove the forward mailbox?"
+      preview="/settings/forward-mailbox/deletion"
+      act={remove}
+    >
+      <p>Mailscout deletes its login. Nothing changes in the mailbox itself.</p>
+    </ConfirmDeletion>
   )
   return (
     <Page title={title} about={about} tools={tools}>

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { Settings } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
-import { Confirm } from '../../parts/dialog.tsx'
+import { ConfirmDeletion } from '../../parts/confirm-deletion.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useSession } from '../../state/session.tsx'
 import { Locked } from './locked.tsx'
@@ -56,10 +56,15 @@ export function MailAccountPage({ settings }: { settings: Settings }) {
         account &&
         mayAct &&
         !variable && (
-          <Confirm button="Remove" title="Remove the account?" act={remove}>
+          <ConfirmDeletion
+            button="Remove"
+            title="Remove the account?"
+            preview="/settings/mail-account/deletion"
+            act={remove}
+          >
             <p>The built-in probe then runs service checks only.</p>
             {settings.smtp_uses_mail_account && <p>Alert e-mails use this account too, and will stop.</p>}
-          </Confirm>
+          </ConfirmDeletion>
         )
       }
     >

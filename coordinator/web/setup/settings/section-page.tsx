@@ -4,7 +4,7 @@ import type { Settings } from '../../api/resources.ts'
 import { Form } from '../../forms/form.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import { settingsHref } from '../../links.ts'
-import { Confirm } from '../../parts/dialog.tsx'
+import { ConfirmDeletion } from '../../parts/confirm-deletion.tsx'
 import { useShowSecrets } from '../../parts/new-secrets.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useSession } from '../../state/session.tsx'
@@ -28,9 +28,9 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
   const variable = lockOf(section, settings)
   const remove = async () => onDone(await session.api.send('PATCH', '/settings', removal?.change))
   const tools = removal && value !== '' && variable === null && session.mayAct && (
-    <Confirm button="Remove" title="Remove the account?" act={remove}>
+    <ConfirmDeletion button="Remove" title="Remove the account?" preview={removal.preview} act={remove}>
       <p>{removal.warning}</p>
-    </Confirm>
+    </ConfirmDeletion>
   )
   if ('Body' in section)
     return (

@@ -25,7 +25,7 @@ type Subject = {
   /** Shown above the form once something is set, for example to test it. */
   Details?: ComponentType<DetailsProps>
   /** For an account that is removed as a whole. `warning` says what stops working. */
-  removal?: { warning: string; change: Partial<Settings> }
+  removal?: { warning: string; preview: `/settings/${'smtp' | 'voice'}/deletion`; change: Partial<Settings> }
 }
 
 /** The usual section: fields in the form of its page. */

@@ -23,6 +23,7 @@ export const smtp: Section = {
   Form: AccountForm,
   removal: {
     warning: 'No alerts are sent by e-mail until you add another one.',
+    preview: '/settings/smtp/deletion',
     change: { smtp: null, smtp_uses_mail_account: false },
   },
 }

@@ -39,6 +39,7 @@ export const voice: Section = {
   ),
   removal: {
     warning: 'No alerts are sent by phone call until you add another one.',
+    preview: '/settings/voice/deletion',
     change: { voice: null },
   },
 }

@@ -27,7 +27,7 @@ export const statusPages: Collection<StatusPage> = {
   },
   Lead: ({ item, reload }) => <Publication page={item} reload={reload} />,
   Layout,
-  DeleteWarning: () => <p>Its address, feed and badge stop working, and its updates are deleted.</p>,
+  DeleteWarning: () => <p>Its address, feed and badge stop working.</p>,
 }
 
 const tabs = [

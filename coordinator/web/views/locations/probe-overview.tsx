@@ -9,13 +9,12 @@ import { PagedList } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { byId, type Column, Table } from '../../parts/table.tsx'
 import { Age } from '../../parts/time.tsx'
-import { ReplaceHost } from '../../setup/probes/enroll-again.tsx'
 import { hasSeveralProbes, useProbeSummary } from '../../state/probe-summaries.ts'
 import { servesSeveral } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { explanation } from '../../text/results.ts'
 import { outcomeMark } from '../../text/verdicts.ts'
-import { mayBeGone, type OfProbe, Reasons, Shared, UpgradeButton } from './facts.tsx'
+import { type OfProbe, Reasons, Shared, UpgradeButton } from './facts.tsx'
 import { LastDay } from './last-day.tsx'
 import { healthMarks } from './text.ts'
 
@@ -47,11 +46,6 @@ function Health({ probe }: OfProbe) {
         <h2>{word}</h2>
         <Reasons probe={probe} hasRemedies />
         {probe.reasons.length === 0 && <p>{meaning}</p>}
-        {mayBeGone(probe) && (
-          <div class="actions">
-            <ReplaceHost id={probe.id} />
-          </div>
-        )}
         {location !== null && location.probes > 1 && (
           <div>
             <p>It counts as one location with {several(location.probes - 1, 'other probe')}.</p>

@@ -4,7 +4,7 @@ import { amount, measured } from '../../../core/text/numbers.ts'
 import { probeHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { byId, type Column, Table } from '../../parts/table.tsx'
-import { ReplaceHost } from '../../setup/probes/enroll-again.tsx'
+import { ReplaceLostHost } from '../../setup/probes/enroll-again.tsx'
 import { mayBeGone, type OfProbe, PassRateNote, Reasons, Shared, UpgradeButton } from './facts.tsx'
 import { healthMarks, passRate, sendingWords } from './text.ts'
 
@@ -91,7 +91,7 @@ function Health({ probe }: OfProbe) {
     <>
       <Mark mark={healthMarks[probe.status]} />
       <Reasons probe={probe} />
-      {mayBeGone(probe) && <ReplaceHost id={probe.id} />}
+      {mayBeGone(probe) && <ReplaceLostHost id={probe.id} />}
       {failing > 0 && (
         <p class="tone-warn strong">
           {amount(failing)} {failing === 1 ? 'monitor fails' : 'monitors fail'} only from this probe.
