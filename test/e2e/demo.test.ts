@@ -128,6 +128,7 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     const main = tab.locator('main')
     await main.getByText('View policy').click()
     await main.getByRole('row', { name: /Team lead acknowledged/ }).waitFor()
+    expect(await checkPage(tab)).toEqual([])
     await main.getByRole('link', { name: 'Run a drill' }).click()
     await main.getByText('Up to 2 SMS.').waitFor()
     expect(await main.locator('.ladder li').allTextContents()).toEqual([
