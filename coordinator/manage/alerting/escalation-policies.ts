@@ -96,7 +96,7 @@ export async function removePolicy(tx: Tx, actor: Actor, { id }: ById): Promise<
   if (monitors.length > 0)
     throw new MailscoutError(
       'CONFLICT',
-      `Monitors use this policy: give ${monitors.join(', ')} another one first`,
+      `Monitors use this policy (${monitors.join(', ')}): give them another one first`,
     )
   await deleteEscalationPolicy(tx.sql, policy.customer_id, id)
   await audit(tx, actor, 'escalation_policy.delete', policy)
