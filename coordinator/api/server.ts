@@ -80,6 +80,7 @@ import { registerMaintenanceWindows } from './monitors/maintenance-windows.ts'
 import { registerMonitorPreview } from './monitors/monitor-preview.ts'
 import { registerMonitors } from './monitors/monitors.ts'
 import { registerPauses } from './monitors/pauses.ts'
+import { registerPrivateAddresses } from './monitors/private-addresses.ts'
 import { registerResponder } from './monitors/responder.ts'
 import { registerResponderFiles } from './monitors/responder-downloads.ts'
 import { registerResponderTests } from './monitors/responder-tests.ts'
@@ -218,6 +219,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerPauses(app, context)
   registerResults(app, context)
   registerJobProgress(app, context)
+  registerPrivateAddresses(app, context)
   registerAvailability(app, context)
   registerHistory(app, context)
   registerLegs(app, context)

@@ -30,6 +30,7 @@ export const showResult = (row: ResultRow, legs: Legs | null): Static<typeof Res
   probe_id: row.probe_id,
   region: row.region,
   cause: row.cause,
+  generation: row.generation,
   attempt: row.attempt,
   slot_at: isoOrNull(row.slot_at),
   started_at: isoTime(row.started_at),

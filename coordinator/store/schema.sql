@@ -395,6 +395,7 @@ create table domain_changes (
   foreign key (customer_id, domain_id) references domains(customer_id, id) on delete cascade
 );
 create index domain_changes_by_domain on domain_changes (domain_id, id);
+create index domain_changes_of_mx on domain_changes (customer_id, noticed_at) where kind = 'mx';
 alter table domain_changes enable row level security, force row level security;
 create policy customer on domain_changes using (customer_matches(customer_id));
 grant select, insert, update, delete on domain_changes to mailscout_app;
@@ -1175,6 +1176,8 @@ create table monitors (
   derive_at timestamptz,
   reviewed_for text not null default '',
   relayed boolean not null default false,
+  edit_generation int not null default 1,
+  edited_at timestamptz,
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),
@@ -1182,6 +1185,8 @@ create table monitors (
 );
 create index monitors_by_external_id on monitors (external_id)
   where external_id is not null and deleted_at is null;
+create index monitors_by_host on monitors (customer_id, lower(target ->> 'host'))
+  where target ? 'host' and deleted_at is null;
 create index monitors_by_id on monitors (id);
 create index monitors_by_mail_system on monitors (customer_id, mail_system_id)
   where mail_system_id is not null;

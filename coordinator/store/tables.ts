@@ -750,6 +750,8 @@ export type Tables = {
     derive_at: number | null
     reviewed_for: string
     relayed: boolean
+    edit_generation: number
+    edited_at: number | null
   }
   onboarding_records: {
     customer_id: string

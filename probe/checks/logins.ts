@@ -1,5 +1,5 @@
 /** What a probe remembers about each monitor's logins, to decide whether the next test may try one. */
-import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
+import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { secretsOf, type TestPlan } from '../../common/wire/assignment.ts'
@@ -20,11 +20,11 @@ type Memory = {
 
 /** Kept by monitor: monitors may share a password, and a rejection by IMAP says nothing about POP3. */
 export class Logins {
-  readonly #clock: Pick<Runtime, 'monotonicMs' | 'wallMs'>
+  readonly #clock: Pick<Runtime, 'monotonicMs'>
   readonly #byMonitor = new Map<string, Memory>()
   #prunedMs = 0
 
-  constructor(clock: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
+  constructor(clock: Pick<Runtime, 'monotonicMs'>) {
     this.#clock = clock
   }
 
@@ -34,10 +34,10 @@ export class Logins {
     const waitMs = Math.max(0, (backoff?.nextAtMs ?? 0) - this.#clock.monotonicMs())
     // A scheduled test and a re-test may start together, and only one of them may retry the login.
     if (backoff !== undefined && !forced && (waitMs > 0 || isTrying)) {
-      const nextAt = isoTime(this.#clock.wallMs() + waitMs).slice(11, 16)
       const reason =
         'The last login failed, so this one was skipped to avoid locking the account. The next attempt ' +
-        `is after ${nextAt} UTC, on "Test now", or when the password is saved again.`
+        `is ${Math.max(1, Math.ceil(waitMs / minuteMs))} min later, on "Test now", or when the password is ` +
+        'saved again.'
       return { login_skipped: 'backoff', reason }
     }
     if (delay === undefined || this.delayLeftMs(plan) === 0) return undefined

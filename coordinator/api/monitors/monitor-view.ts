@@ -4,6 +4,7 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import { settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
+import { awaitsTest } from '../../core/monitors/awaited-test.ts'
 import { forwardAddressOf } from '../../core/monitors/forwards/guide.ts'
 import { takesBudget } from '../../core/monitors/quotas/budget.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
@@ -41,6 +42,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     routes,
     now_ms,
     created_at,
+    edited_at,
     decision_since,
     watched_since,
     decision,
@@ -107,6 +109,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
     current_failure: showCurrentFailure(monitor, locations, installation),
+    awaits_test: pause === null && awaitsTest({ ...row, edited_at, now_ms, latest }),
     running_tests: (pause === null ? running_tests : []).map(({ started_ms, ...test }) => ({
       ...test,
       started_at: isoTime(started_ms),

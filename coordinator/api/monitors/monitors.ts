@@ -1,5 +1,6 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import { accessOf } from '../../../common/wire/assignment.ts'
 import {
   Jobs,
   Monitor,
@@ -9,17 +10,19 @@ import {
   PresetResult,
   TimeChange,
 } from '../../contract/monitors/monitors.ts'
+import { SameLogins } from '../../contract/monitors/same-login.ts'
 import { ListQuery, listOf, query } from '../../contract/schemas.ts'
+import { isSameAccount } from '../../core/monitors/same-login.ts'
 import { found } from '../../manage/errors.ts'
 import {
   applyPreset,
-  changeMonitor,
   createMonitor,
   knownMonitor,
   removeMonitor,
   requireUnpaused,
   testMonitor,
 } from '../../manage/monitors/monitors.ts'
+import { changeWithSameLogins, findSameLogins } from '../../manage/monitors/same-login.ts'
 import { listTimeChanges } from '../../store/access/audit-log.ts'
 import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { change } from '../change.ts'
@@ -52,10 +55,35 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   routes.create({ summary: 'Create a monitor', description: created, body: NewMonitor }, createMonitor)
   const changed =
     '`target` replaces the whole target. With another address, host, port, account or folder the monitor ' +
-    'is `pending` again; another spelling of the same one changes nothing. A new escalation policy ' +
+    'is `pending` again; another spelling of the same one changes nothing. Any change of `target` starts ' +
+    'a test. A new escalation policy ' +
     'applies to an open incident at once. `preset` releases `period_s` and `follow_up`, unless they ' +
     'are given.'
-  routes.change({ summary: 'Change a monitor', description: changed, body: MonitorChange }, changeMonitor)
+  routes.change(
+    { summary: 'Change a monitor', description: changed, body: MonitorChange },
+    changeWithSameLogins,
+  )
+  const sameLogin = {
+    operationId: 'listMonitorsWithSameLogin',
+    summary: 'List the monitors that have the same login',
+    description: 'The other monitors of its customer with the same user and secret, for `same_login_ids`.',
+    needs: 'write' as const,
+    response: { 200: SameLogins },
+  }
+  routes.route('GET', '/:id/same-login', sameLogin, ({ identity, params }) =>
+    read(context, identity.customer_id, async (sql) => {
+      const monitor = found(await findBareMonitor(sql, identity.customer_id, params.id), 'monitor')
+      const { others } = await findSameLogins({ ...context, sql }, monitor)
+      return {
+        data: others.map(({ id, name, target }) => ({
+          id,
+          name,
+          host: accessOf(target).host ?? null,
+          recommended: isSameAccount(monitor.target, target),
+        })),
+      }
+    }),
+  )
   const preset = {
     tags: ['monitors'],
     operationId: 'applyMonitorPreset',

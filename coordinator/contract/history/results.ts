@@ -48,6 +48,7 @@ export const Result = Type.Object({
       '`follow_up`: a second message after an overdue one',
     'slot',
   ),
+  generation: field(Int, 'The `generation` of the monitor that was tested', 1),
   attempt: field(Int, 'The attempt number; 2 or more is a re-test', 1),
   slot_at: field(orNull(Time), 'When it was scheduled; null for an unscheduled test', at('15:13:48.000')),
   started_at: field(Time, "When it started, by the probe's clock", at('15:13:48.012')),

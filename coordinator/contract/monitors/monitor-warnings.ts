@@ -90,7 +90,8 @@ export const SettingWarning = Type.Object({
       'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. ' +
       "`sending_quota`: an outgoing monitor can use up a sending service's small plan. " +
       '`slowed`: a sending limit lengthens its interval. `slows_others`: saving it lengthens the intervals ' +
-      'of other monitors. `not_joined`: a location has not passed it. More may be added',
+      'of other monitors. `not_joined`: a location has not passed it. `same_login`: after a change of ' +
+      'its login, other monitors still have the previous one. More may be added',
     'mailbox_quota',
   ),
   text: field(

@@ -26,10 +26,12 @@ import {
   TeamPolicyId,
   Text,
   Time,
+  Truth,
 } from '../schemas.ts'
 import { ForwardAddress } from './forwards.ts'
 import { monitorSettings, Preset, SetFields, wishChange, wishValues } from './monitor-settings.ts'
 import { Certificate, MessagesPerDay, MonitorWarning, Route, SettingWarning } from './monitor-warnings.ts'
+import { sameLoginsMax } from './same-login.ts'
 
 export const decisions = ['pending', 'up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed'] as const
 export const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
@@ -136,6 +138,17 @@ export const Monitor = Type.Object({
     null,
   ),
   generation: field(Int, 'A counter that increases whenever the probes get new assignments for it', 1),
+  edit_generation: field(
+    Int,
+    'The first `generation` with its present `target`. Results of earlier ones may be for another server ' +
+      'or password',
+    1,
+  ),
+  awaits_test: field(
+    Truth,
+    'Its `target` has just been changed, and the tests that this starts have neither failed nor all passed',
+    false,
+  ),
   created_at: field(Time, 'When it was created', '2026-10-05T08:31:02.071Z'),
   decision: field(
     oneOf(...decisions),
@@ -259,7 +272,20 @@ export const NewMonitor = query({
   ),
   team_policy_id: Type.Optional(team_policy_id),
 })
-export const MonitorChange = partial({ ...monitorSettings, ...wishChange, ...identifiers, team_policy_id })
+const same_login_ids = Type.Array(MonitorId, {
+  maxItems: sameLoginsMax,
+  description:
+    'Other monitors that get the login in `target` too. Each must be one that ' +
+    '`GET /v1/monitors/{id}/same-login` lists. All are changed, or none',
+  examples: [[]],
+})
+export const MonitorChange = partial({
+  ...monitorSettings,
+  ...wishChange,
+  ...identifiers,
+  team_policy_id,
+  same_login_ids,
+})
 export const reset_timings = field(
   Type.Boolean(),
   'With `preset`: also release the timeouts, delays and mode. Default: false',

@@ -28,6 +28,8 @@ export type MonitorToAssign = {
   customer_id: string
   generation: number
   target_generation: number
+  /** The first generation with the present login and TLS settings. */
+  edit_generation?: number
   epoch_ms: number
   vantages: number
   quorum: number
@@ -50,7 +52,7 @@ export type MonitorToAssign = {
 export type Succession = {
   given: (Omit<Assignment, 'id'> & { probe_id: string })[]
   ended: { id: string; probe_id: string; last_slot: number }[]
-  /** A new monitor or target is tested at once, because it stays pending until its first pass. */
+  /** A new monitor or target is pending until its first pass, and any other edit of it may be a repair. */
   testsAtOnce: boolean
   /** Its locations are not as it asks for, so any change among the probes may improve them. */
   isShort: boolean
@@ -87,12 +89,26 @@ export function succession(
   const holds = (held: CurrentAssignment, { probe_id, phase_ms }: (typeof wanted)[number]) =>
     held.probe_id === probe_id && held.generation === generation && held.phase_ms === phase_ms
   const isOfOldTarget = (held: CurrentAssignment) => held.generation < monitor.target_generation
-  const firstSlot = (phase_ms: number) =>
-    Math.max(0, firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms))
+  const isOutdated = (held: CurrentAssignment) =>
+    isOfOldTarget(held) || held.generation < (monitor.edit_generation ?? 0)
+  // A probe re-tests under the assignment of the slot in progress. It would go on trying the old password, so
+  // the corrected assignment takes that slot over.
+  const firstSlot = ({ probe_id, phase_ms }: (typeof wanted)[number]) => {
+    const next = firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms)
+    const isCorrected = current.some(
+      (held) =>
+        held.probe_id === probe_id &&
+        held.phase_ms === phase_ms &&
+        held.period_s === plan.period_s &&
+        isOutdated(held) &&
+        !isOfOldTarget(held),
+    )
+    return Math.max(0, isCorrected ? next - 1 : next)
+  }
   // Overlap by the longer of the two intervals, so that the successor has started whatever its phase. Tests
-  // of an old target stop at once, and so do those under a budget, which pays for only one timetable.
+  // of an old target or login stop at once, and so do those under a budget, which pays for one timetable.
   const lastSlot = (held: CurrentAssignment) =>
-    idle || isOfOldTarget(held) || monitor.daily_budget
+    idle || isOutdated(held) || monitor.daily_budget
       ? firstSlotFrom(held, now_ms) - 1
       : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
   return {
@@ -102,14 +118,14 @@ export function succession(
         ...placement,
         generation,
         epoch_ms,
-        first_slot: firstSlot(placement.phase_ms),
+        first_slot: firstSlot(placement),
         last_slot: null,
         plan,
       })),
     ended: current
       .filter((held) => !wanted.some((placement) => holds(held, placement)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
-    testsAtOnce: current.every(isOfOldTarget),
+    testsAtOnce: current.every(isOutdated),
     isShort:
       !idle &&
       (review_ms !== null ||

@@ -13,6 +13,7 @@ export const settingWarningCodes = [
   'slowed',
   'slows_others',
   'not_joined',
+  'same_login',
 ] as const
 export type SettingWarning = {
   code: (typeof settingWarningCodes)[number]

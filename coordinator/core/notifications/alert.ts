@@ -73,7 +73,7 @@ export type NotificationFacts = OfCustomer &
 export const closings = {
   resolved_by_hand: 'closed manually',
   monitor_deleted: 'no longer monitored',
-  monitor_paused: 'monitoring is paused',
+  monitor_paused: 'monitoring was paused',
   target_changed: 'the target was changed',
   root_key_replaced: 'the root key was replaced',
 }

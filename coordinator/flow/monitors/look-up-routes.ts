@@ -8,7 +8,7 @@ import type { TargetNames } from '../../core/monitors/quotas/monitor-quota.ts'
 import type { SetupFacts } from './installation.ts'
 
 /** Timeout for each of two tries. Short, because a user is waiting at a form. */
-const lookupMsMax = 750
+export const lookupMsMax = 750
 
 /** Counts routes as probe/runner/find-routes.ts does. If DNS fails, only the names in the target are used. */
 export async function lookUpRoutes(

@@ -36,7 +36,7 @@ export function takeTarget(
   const errors: FieldError[] = []
   const bare = withOptionsRead(withLogin(given, undefined), 'target', errors)
   const target = completeTarget(kind, bare as MonitorTarget)
-  const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
+  const auth = loginOf(given)
   if (auth === undefined) return { target, errors }
   const path = `target.${'mailbox' in given ? 'mailbox.' : ''}auth`
   const { user, password } = auth
@@ -88,7 +88,10 @@ export function showTarget(target: MonitorTarget): ApiTarget {
   return withLogin(target, auth && { user: auth.user, ...(auth.oauth && showOAuth(auth.oauth)) }) as ApiTarget
 }
 
-function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined): object {
+export const loginOf = (target: ApiTarget): Login | undefined =>
+  'mailbox' in target ? target.mailbox.auth : 'auth' in target ? target.auth : undefined
+
+export function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined): object {
   if ('mailbox' in target) return { ...target, mailbox: withLogin(target.mailbox as MonitorTarget, auth) }
   const { auth: _, ...rest } = target as { auth?: object }
   return auth === undefined ? rest : { ...rest, auth }

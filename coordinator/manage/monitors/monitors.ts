@@ -68,11 +68,23 @@ export async function createMonitor(
   return { ...(await knownMonitor(tx.sql, customer_id, monitor.id)), sharing: warnings() }
 }
 
+type Change = ById & Omit<Static<typeof MonitorChange>, 'same_login_ids'>
+
+/** `others` are changed with it. */
 export async function changeMonitor(
   tx: Tx,
   actor: Actor,
-  { id, team_policy_id, ...asked }: ById & Static<typeof MonitorChange>,
+  change: Change,
+  others: readonly Change[] = [],
 ): Promise<MonitorRow> {
+  const { written, warnings } = await editMonitor(tx, actor, change)
+  const all = [written]
+  for (const other of others) all.push((await editMonitor(tx, actor, other)).written)
+  await finishWrites(tx, all)
+  return { ...(await knownMonitor(tx.sql, actor.customer_id, change.id)), sharing: warnings() }
+}
+
+async function editMonitor(tx: Tx, actor: Actor, { id, team_policy_id, ...asked }: Change) {
   const { sql } = tx
   const before = await monitorForChange(sql, actor.customer_id, id)
   const { customer_id } = before
@@ -89,8 +101,7 @@ export async function changeMonitor(
   edited.team_policy_id = await takeTeamPolicy(sql, actor, before.team_policy_id, team_policy_id)
   const { monitor: after, warnings } = await settleOne(tx, { monitor: edited, level, before })
   const logged = { ...asked, ...(team_policy_id !== undefined && { team_policy_id }) }
-  await finishWrites(tx, [await writeChange(tx, actor, { before, after, secret: taken.secret, logged })])
-  return { ...(await knownMonitor(sql, actor.customer_id, id)), sharing: warnings() }
+  return { written: await writeChange(tx, actor, { before, after, secret: taken.secret, logged }), warnings }
 }
 
 export async function applyPreset(

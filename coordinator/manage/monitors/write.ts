@@ -8,6 +8,7 @@ import { secretsOf } from '../../../common/wire/assignment.ts'
 import { needsReassignment } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { timeChange } from '../../core/monitors/settings/changes.ts'
+import { differences } from '../../core/text/differences.ts'
 import { suspendNewMonitors } from '../../flow/monitors/pause.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
 import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
@@ -87,11 +88,12 @@ export async function writeChange(
   const differs = (name: keyof Monitor) => before[name] !== after[name]
   const reassign = needsReassignment(before, after)
   const moved = isDifferentTarget(before.target, after.target)
+  const edited = differences(before.target, after.target).length > 0
   await storeSecret(tx, customer_id, secret)
   if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
   const joined = differs('mail_system_id') ? after.mail_system_id : null
   await withinSystemLimit(tx, customer_id, joined, () =>
-    replaceMonitor(tx.sql, after, { reassign, moved, review: needsDerivation(before, after) }),
+    replaceMonitor(tx.sql, after, { reassign, moved, edited, review: needsDerivation(before, after) }),
   )
   const unused = secretsOf(before).filter((held) => !secretsOf(after).includes(held))
   await deleteSecrets(tx.sql, customer_id, unused)

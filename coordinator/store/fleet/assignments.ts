@@ -44,8 +44,8 @@ export async function claimMonitorsToAssign(
 ): Promise<DueMonitor[]> {
   const rows = await inTurn(
     (isDue) => sql<Omit<DueMonitor, 'wanted'>[]>`
-      select customer_id, generation, target_generation, vantages, quorum, daily_budget, assign_at, wish,
-        trials, ${isWatched(sql)} as is_watched, ${levelOfMonitor(sql)} as level,
+      select customer_id, generation, target_generation, edit_generation, vantages, quorum, daily_budget,
+        assign_at, wish, trials, ${isWatched(sql)} as is_watched, ${levelOfMonitor(sql)} as level,
         (select state->'stalled' from monitor_states s
           where s.customer_id = m.customer_id and s.monitor_id = m.id) as stalled,
         (select ${isTroubled(sql)} from monitor_states s

@@ -29,6 +29,7 @@ export type ResultRow = Pick<
   | 'clock_offset_ms'
 > &
   Narrowed<Tables['full_results'], { outcome: Outcome; stages: Stage[]; detail: ResultDetail }> & {
+    generation: number
     late_returned_at: number | null
     late_rtt_ms: number | null
   }
@@ -36,7 +37,8 @@ export type ResultRow = Pick<
 const columns = (sql: Sql) => sql`
   r.id, r.customer_id, r.monitor_id, r.probe_id, r.region, r.cause, r.attempt, r.slot_at, r.started_at,
   r.sent_at, r.returned_at, r.outcome, r.rtt_ms, r.stages, r.stamp_at, r.clock_offset_ms,
-  late.returned_at as late_returned_at, late.rtt_ms as late_rtt_ms, r.detail`
+  late.returned_at as late_returned_at, late.rtt_ms as late_rtt_ms, r.detail,
+  coalesce(r.generation, 1) as generation`
 
 /** `isPass` of core/evaluation/verdict.ts for a row of `results` or `route_tests`. */
 export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`

@@ -1,8 +1,10 @@
 /** Why tests that are still running cannot send their message. */
+
 import type { AttemptNote } from '../../../common/wire/results.ts'
 import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { isSinceEdit } from './monitor-columns.ts'
 
 export async function saveAttempts(
   sql: Sql,
@@ -29,7 +31,7 @@ export async function saveAttempts(
 export const failedAttemptsOf = (sql: Sql): Part => sql`(
   select coalesce(jsonb_agg(a.failure || jsonb_build_object(
     'probe_id', a.probe_id, 'started_ms', extract(epoch from a.started_at) * 1000)), '[]')
-  from failed_attempts a where a.customer_id = m.customer_id and a.monitor_id = m.id)`
+  from failed_attempts a where a.customer_id = m.customer_id and a.monitor_id = m.id and ${isSinceEdit(sql)})`
 
 /** A test goes on after these only if the response was a 4xx. */
 export const deferralOutcomes = ['deferred', 'blocked']

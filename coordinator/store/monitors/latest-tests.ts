@@ -33,6 +33,8 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     test: ResultColumns | null
     detail: ResultDetail | null
     rtt_ms: number | null
+    /** Of that test. */
+    generation: number | null
     /** The start of a later test that is overdue and has not ended. */
     overdue_ms: number | null
     selfChecks: ReferenceSelfCheck[]
@@ -64,7 +66,7 @@ export async function readLatestTests(
       or ${isLost(sql)} or ${isDisabled(sql)} as lost,
       p.clock_offset_ms, p.counts_by_customer,
       p.contradicted, p.monitors_held, r.id, r.started_at as started_ms, r.finished_at as finished_ms,
-      r.outcome, r.rtt_ms, r.detail,
+      r.outcome, r.rtt_ms, r.detail, r.generation,
       case when m.kind in ${mailKindList(sql)} then (
         select min(o.started_at) from overdues o
         where o.customer_id = m.customer_id and o.monitor_id = m.id and o.probe_id = p.id
@@ -101,6 +103,7 @@ export function latestTestOf(
     impairments: row.impairments,
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,
+    generation: row.generation,
     detail,
     contradicted: countFor(customer_id, row.contradicted, row.counts_by_customer.contradicted),
     monitors_held: row.monitors_held,

@@ -55,7 +55,14 @@ export type MonitorRow = MonitorSettings &
   MonitorIdentifiers &
   Pick<
     Tables['monitors'],
-    'id' | 'customer_id' | 'team_policy_id' | 'generation' | 'created_at' | 'resume_at'
+    | 'id'
+    | 'customer_id'
+    | 'team_policy_id'
+    | 'generation'
+    | 'edit_generation'
+    | 'edited_at'
+    | 'created_at'
+    | 'resume_at'
   > &
   Pick<
     Tables['monitor_states'],
@@ -161,6 +168,7 @@ const bareMonitors = (sql: Sql, whose: Whose) => sql`
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)}, m.relayed,
     m.wish, ${levelOfMonitor(sql)} as level, m.wanted_period_s, m.slowed_by, ${trialsOf(sql)} as trials,
+    greatest(m.edit_generation, m.target_generation) as edit_generation, m.edited_at,
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,
     case when s.decision = 'down'
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)

@@ -81,18 +81,20 @@ export async function lockMonitorForChange(
 /**
  * Writes all settings. `reassign`: a setting that probes need has changed, so a new generation of assignments
  * is due. `moved`: the target has changed, so results for the old one are disregarded
- * (flow/monitors/target.ts). `review`: it may want other probes than before.
+ * (flow/monitors/target.ts). `edited`: anything in the target has, such as its password, so it is tested at
+ * once. `review`: it may want other probes than before.
  */
 export async function replaceMonitor(
   sql: Sql,
   { id, customer_id, overdue_s: _, ...settings }: StoredMonitor & Partial<Basis & { overdue_s: number }>,
-  { reassign, moved, review }: { reassign: boolean; moved: boolean; review: boolean },
+  { reassign, moved, edited, review }: Record<'reassign' | 'moved' | 'edited' | 'review', boolean>,
 ): Promise<void> {
   await sql`
     update monitors set ${sql(settings)}
       ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
       ${moved ? sql`, target_generation = generation + 1, overdue_s = default` : sql``}
       ${moved ? sql`, joined = '{}', trials = '{}'` : sql``}
+      ${edited ? sql`, edit_generation = generation + 1, edited_at = now()` : sql``}
       ${review ? sql`, reviewed_for = ''` : sql``}
     where customer_id = ${customer_id} and id = ${id}`
   if (moved) {

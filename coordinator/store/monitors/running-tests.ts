@@ -1,8 +1,10 @@
 /** The running tests that probes have reported: those that cannot send their message, and overdue ones. */
+
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isLost } from '../fleet/probes.ts'
 import { resultById } from '../history/result-rows.ts'
+import { isSinceEdit } from './monitor-columns.ts'
 
 /** `started_ms` is by the probe's clock, like a result's. */
 export type RunningTest = { id: string; probe_id: string; started_ms: number; failure: Outcome | null }
@@ -20,7 +22,7 @@ export const reportedTestsOf = (sql: Sql): Part => sql`(
       select test_id, probe_id, started_at, null from overdues
       where customer_id = m.customer_id and monitor_id = m.id
         and at > now() - m.timeout_s * interval '1 second') notes
-    where started_at > now() - m.timeout_s * interval '1 second'
+    where started_at > now() - m.timeout_s * interval '1 second' and ${isSinceEdit(sql)}
     group by test_id, probe_id) t)`
 
 /**

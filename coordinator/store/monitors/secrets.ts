@@ -26,7 +26,7 @@ export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly 
 }
 
 /** `secretsOf` of common/wire/assignment.ts in SQL. */
-const secretIn = (sql: Sql, target: Part): Part =>
+export const secretIn = (sql: Sql, target: Part): Part =>
   sql`coalesce(${target}#>>'{auth,secret}', ${target}#>>'{mailbox,auth,secret}')::uuid`
 
 /** Returns only passwords that an assignment or job of this probe refers to. */

@@ -2,7 +2,7 @@
 import { recentTestsMax } from '../../core/history/history.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { Monitor } from '../api/resources.ts'
-import { isBeforeSetup } from '../text/results.ts'
+import { isBeforeSetup, isOfEarlierTarget } from '../text/results.ts'
 import { failuresText } from '../text/tests.ts'
 import { seriesOf } from './chart-data.ts'
 import { byStart, type EndedTest, hasFailed, type RunningTest, type ShownTest } from './shown-tests.ts'
@@ -17,7 +17,10 @@ export function recentStrip(
   ended: readonly EndedTest[],
   running: readonly RunningTest[],
 ): Strip {
-  const tests = [...ended.filter((test) => !isBeforeSetup(monitor, test)), ...running]
+  const tests = [
+    ...ended.filter((test) => !isBeforeSetup(monitor, test) && !isOfEarlierTarget(monitor, test)),
+    ...running,
+  ]
     .sort(byStart)
     .slice(-recentTestsMax)
   const locations = tests.some(hasFailed) && monitor.verdicts.length > 1 ? seriesOf(monitor, [], []) : []

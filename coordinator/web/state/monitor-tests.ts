@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks'
 import type { Monitor, Result } from '../api/resources.ts'
 import { seriesOf, windows, xRange } from '../charts/chart-data.ts'
 import { type RunningTest, runningTests } from '../charts/shown-tests.ts'
-import { isBeforeSetup } from '../text/results.ts'
+import { isBeforeSetup, isOfEarlierTarget } from '../text/results.ts'
 import { type Loading, useLoad, useNow } from './hooks.ts'
 import { useFetchResults } from './monitors.ts'
 import { resultsPerMonitorMax, resultTimeMs } from './reduce.ts'
@@ -22,8 +22,8 @@ export function useMonitorTests(monitor: Monitor, lengthS: number) {
   const now = useNow()
   const loaded = state.results.get(monitor.id) ?? noResults
   const results = useMemo(
-    () => loaded.filter((result) => !isBeforeSetup(monitor, result)),
-    [loaded, monitor.watched_since],
+    () => loaded.filter((result) => !isBeforeSetup(monitor, result) && !isOfEarlierTarget(monitor, result)),
+    [loaded, monitor.watched_since, monitor.decision, monitor.edit_generation],
   )
   const running = useRunningTests(monitor)
   const all = useMemo(() => [...results, ...running], [results, running])

@@ -23,6 +23,10 @@ function withoutDeleted(state: State): State {
   return kept.length === monitors.size ? state : { ...state, monitors: byId(kept) }
 }
 
+/** An answer that was read before an edit may arrive after it, with the old target's status. */
+const isBeforeEdit = ({ monitors }: State, { id, edit_generation }: Monitor): boolean =>
+  edit_generation < (monitors.get(id)?.edit_generation ?? 0)
+
 function applyAction(state: State, action: Action): State {
   switch (action.type) {
     case 'connecting':
@@ -58,7 +62,10 @@ function applyAction(state: State, action: Action): State {
     case 'monitors_loaded':
       return {
         ...state,
-        monitors: withAll(state.monitors, action.monitors),
+        monitors: withAll(
+          state.monitors,
+          action.monitors.filter((one) => !isBeforeEdit(state, one)),
+        ),
         summaries: withSummaries(state, action.monitors),
       }
     case 'summaries_loaded':
@@ -143,6 +150,7 @@ function applyEvent(state: State, event: StreamEvent): State {
  */
 function applyMonitor(state: State, monitor: Monitor): State {
   const { ids, next } = state.listed
+  if (isBeforeEdit(state, monitor)) return state
   if (isUp(monitor) && next !== null && !state.monitors.has(monitor.id)) return state
   const listed =
     next === null && !ids.has(monitor.id) ? { ids: new Set(ids).add(monitor.id), next } : state.listed

@@ -1,4 +1,4 @@
-/** Why no test of a new monitor has passed yet. */
+/** Why no test of a new or edited monitor has passed yet. */
 import { type Kind, type MailKind, sendsMail, setupOf } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
@@ -15,16 +15,19 @@ export function whyStillWaiting(
   const { kind, verdicts, timeout_s, pause } = monitor
   if (pause) return ['The monitor is paused.']
   if (verdicts.length === 0) return ['No probe is assigned yet. At least one must be connected.']
-  // If a location has no verdict, its results are for an earlier target.
-  const ended = results.filter((result) =>
-    verdicts.some(({ probe_id, at }) => probe_id === result.probe_id && at !== null),
-  )
+  const ended = results
+    .filter(({ generation }) => generation >= monitor.edit_generation)
+    .filter((result) => verdicts.some(({ probe_id }) => probe_id === result.probe_id))
+    // The failed login says more than the skipped ones after it.
+    .toSorted((a, b) => Number(isBackedOff(b)) - Number(isBackedOff(a)))
   const textByRegion = new Map([
     ...ended.map((result) => [result.region, failure(result, kind)] as const),
     ...underWay.map((test) => [test.region, soFar(test, kind)] as const),
   ])
   if (textByRegion.size === 0)
-    return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
+    return [
+      `The ${monitor.decision === 'pending' ? 'first ' : ''}tests are running. They can take up to ${seconds(timeout_s)}.`,
+    ]
   const last = ended.at(-1)?.detail
   const isSilent = monitor.target.domain && last?.stage === 'connect' && last.reason_code === 'timed_out'
   const hints = isSilent ? ['If port 25 is blocked for the probes, turn on "Check DNS only".'] : []
@@ -32,6 +35,8 @@ export function whyStillWaiting(
   const alike = Map.groupBy([...textByRegion.keys()].sort(), (region) => textByRegion.get(region))
   return [...[...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`), ...hints]
 }
+
+const isBackedOff = ({ detail }: Result): boolean => detail.login_skipped === 'backoff'
 
 function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {
   const more = explanation(test)

@@ -101,6 +101,22 @@ export const isBeforeSetup = (
   { outcome, started_at }: Pick<Result, 'outcome' | 'started_at'>,
 ): boolean => watched_since !== null && started_at < watched_since && outcomeMark(outcome).tone === 'bad'
 
+/** Once the present target has passed, such tests are the monitor's history. A summary's have no generation. */
+export const isOfEarlierTarget = (
+  { decision, decision_since, edit_generation }: Monitor,
+  { generation, started_at }: Pick<Result, 'started_at'> & { generation?: number },
+): boolean =>
+  decision === 'pending' &&
+  edit_generation > 1 &&
+  (generation === undefined ? started_at < decision_since : generation < edit_generation)
+
+export const earlierTargetMark: Mark = {
+  tone: 'idle',
+  shape: 'dash',
+  word: 'Before the change',
+  meaning: 'It ran with the earlier settings, so it says nothing about the present ones.',
+}
+
 export const beforeSetupMark: Mark = {
   tone: 'idle',
   shape: 'dash',

@@ -36,7 +36,7 @@ test('a pause closes the incident like a manual resolution, stops the tests, and
   await monitor.goDown()
   await api.admin`update pages set state = 'accepted'`
   await act('pause')
-  expect((await monitor.pages()).at(-1)?.text).toMatch(/^CLOSED .*: monitoring is paused\./)
+  expect((await monitor.pages()).at(-1)?.text).toMatch(/^CLOSED .*: monitoring was paused\./)
   expect(await shown()).toMatchObject({
     decision: 'up',
     pause: { until: null },

@@ -128,7 +128,7 @@ describe('an IMAP server', () => {
         outcome: 'not_run',
         detail: {
           login_skipped: 'backoff',
-          reason: expect.stringMatching(/next attempt is after ..:.. UTC/),
+          reason: expect.stringMatching(/next attempt is \d+ min later/),
         },
       },
     })

@@ -1,10 +1,11 @@
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Setup } from '../../../../common/monitor-types/monitor-type.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorCosts, previewChange } from '../../costs/monitors.ts'
 import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
+import { Form, useForm } from '../../forms/form.tsx'
 import { IdentifierFields } from '../../forms/identifier-fields.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import type { Values } from '../../forms/values.ts'
@@ -15,7 +16,9 @@ import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
+import { nameAfter } from './hosts.ts'
 import { MonitorPolicyFields } from './policy-fields.tsx'
+import { SameLogin } from './same-login.tsx'
 import { SpeedFields } from './speed-fields.tsx'
 import { withoutDerived, withSetFields } from './speeds.ts'
 import { TargetFields } from './target-fields.tsx'
@@ -87,8 +90,21 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   )
 }
 
+/** A name that has a host in it follows that host, until the user types another name. */
+function useNameOfHost(monitor: Monitor): void {
+  const { values, set } = useForm()
+  const [saved] = useState(monitor)
+  const proposed = nameAfter(saved.name, saved.target, values.target)
+  const last = useRef(proposed)
+  useEffect(() => {
+    if (values.name === last.current) set('name', proposed)
+    last.current = proposed
+  }, [proposed])
+}
+
 function Fields({ monitor }: { monitor: Monitor }) {
   const { kind, customer_id, alerts_team } = monitor
+  useNameOfHost(monitor)
   return (
     <>
       <Ask
@@ -96,6 +112,7 @@ function Fields({ monitor }: { monitor: Monitor }) {
         about="Another address, server, user or folder starts the monitor afresh, and closes its incident."
       >
         <TargetFields kind={kind} />
+        <SameLogin monitor={monitor} />
       </Ask>
       <MonitorPolicyFields customerId={customer_id} alertsTeam={alerts_team} />
       <SpeedFields kind={kind} customerId={customer_id} monitor={monitor} />

@@ -1,12 +1,14 @@
 /** The name of a monitor and the fields of its target, as its monitor type lists them. */
 
 import { type Kind, monitorTypes, tlsModesOf } from '../../../../common/monitor-types/kinds.ts'
+import { AllowHosts } from '../../forms/allow-address.tsx'
 import { Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, labelOf } from '../../forms/labels.ts'
 import { Folded, Group } from '../../forms/layout.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
 import { nodeAt, type Values, valueAt } from '../../forms/values.ts'
+import { hostsOf } from './hosts.ts'
 import { LoginFields } from './login-fields.tsx'
 
 export function TargetFields({ kind }: { kind: Kind }) {
@@ -27,6 +29,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
           />
         )}
       </Folded>
+      <AllowHosts hosts={hostsOf(target)} />
     </>
   )
 }

@@ -1,6 +1,6 @@
 import { minuteMs } from '../../../../common/durations.ts'
 import { labelsOf } from '../../../core/access/identifiers.ts'
-import type { Monitor } from '../../api/resources.ts'
+import type { Incident, Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
@@ -29,6 +29,7 @@ import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
 import { ConfirmationPanel, showsConfirmation } from '../incidents/quorum.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
+import { AwaitedTest } from './awaited-test.tsx'
 import { FailurePeriodsPanel } from './failure-periods.tsx'
 import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
@@ -67,12 +68,10 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
 function SummaryTab({ monitor }: { monitor: Monitor }) {
   const { incidents } = useIncidents(monitor)
   const open = incidents.find((incident) => incident.resolved_at === null)
-  const isConfirming = showsConfirmation(monitor)
+  const isAwaiting = monitor.awaits_test || (monitor.decision === 'pending' && !monitor.pause)
   return (
     <>
-      {open !== undefined && <IncidentCard incident={open} hasPath />}
-      {isConfirming && <ConfirmationPanel key={monitor.id} monitor={monitor} />}
-      {open === undefined && !isConfirming && <OverdueNotice monitors={[monitor]} />}
+      {isAwaiting ? <AwaitedTest monitor={monitor} open={open} /> : <Trouble monitor={monitor} open={open} />}
       {monitor.kind === 'forward' && monitor.decision === 'pending' && !monitor.pause && (
         <ForwardPanel monitor={monitor} title="Set up the forward" />
       )}
@@ -83,6 +82,17 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
       <MonitorWarnings monitor={monitor} />
       <MonitorFigures monitor={monitor} />
       <MonitorChart monitor={monitor} incidents={incidents} />
+    </>
+  )
+}
+
+function Trouble({ monitor, open }: { monitor: Monitor; open: Incident | undefined }) {
+  const isConfirming = showsConfirmation(monitor)
+  return (
+    <>
+      {open !== undefined && <IncidentCard incident={open} hasPath />}
+      {isConfirming && <ConfirmationPanel key={monitor.id} monitor={monitor} />}
+      {open === undefined && !isConfirming && <OverdueNotice monitors={[monitor]} />}
     </>
   )
 }

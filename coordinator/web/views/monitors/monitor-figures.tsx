@@ -1,4 +1,5 @@
 /** A monitor's key figures, above the bar of its recent tests. */
+
 import { calendarDay } from '../../../../common/durations.ts'
 import { measured, several } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
@@ -13,6 +14,7 @@ import { availabilityText, uptimeFigure } from '../../text/availability.ts'
 import { labels, textForKind } from '../../text/kinds.ts'
 import { failingFromMark, hasLocations } from '../../text/locations.ts'
 import { statusReason } from '../../text/reasons.ts'
+import { isOfEarlierTarget } from '../../text/results.ts'
 import { ago, howLong, seconds, timeOf } from '../../text/time.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
 
@@ -23,7 +25,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
   const incident = useSession().state.incidents.get(monitor.incident_id ?? '')
   const since = pause?.since ?? incident?.outage?.started_at ?? incident?.since_at ?? monitor.decision_since
   const failingFrom = monitor.decision === 'partial' ? failingFromMark(monitor) : null
-  const lastTest = summary?.recent_tests.at(-1)
+  const lastTest = summary?.recent_tests.findLast((test) => !isOfEarlierTarget(monitor, test))
   return (
     <section class="panel stack" aria-label="Key figures">
       <dl class="key-figures">

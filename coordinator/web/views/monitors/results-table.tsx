@@ -17,8 +17,10 @@ import { labels, textForKind } from '../../text/kinds.ts'
 import {
   beforeSetupMark,
   causeWord,
+  earlierTargetMark,
   explanation,
   isBeforeSetup,
+  isOfEarlierTarget,
   relayNote,
   stageWord,
 } from '../../text/results.ts'
@@ -143,6 +145,7 @@ function ResultRow({
   const explanationText = explanation(result)
   const attempts = attemptsText(result, kind)
   const place = placeBeside(result)
+  const mark = isBeforeSetup(monitor, result) ? beforeSetupMark : testMark(result, kind)
   const cause = causeWord(result) ?? (hasLocations ? undefined : 'scheduled')
   return (
     <tr>
@@ -154,7 +157,7 @@ function ResultRow({
         {cause !== undefined && <span class="quiet small"> {cause}</span>}
       </td>
       <td class="result-outcome">
-        <Mark mark={isBeforeSetup(monitor, result) ? beforeSetupMark : testMark(result, kind)} />
+        <Mark mark={isOfEarlierTarget(monitor, result) ? earlierTargetMark : mark} />
         {place !== null && (
           <span
             class="result-place"
