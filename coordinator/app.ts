@@ -21,6 +21,7 @@ import type { DatabaseContext } from './flow/context.ts'
 import { StepLimits } from './flow/ingest/step-limits.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { knownGateways } from './flow/notifications/gateway-health.ts'
+import { watchAccountCertificates } from './flow/operations/account-certificates.ts'
 import { Precedence } from './flow/queues/precedence.ts'
 import type { Stop } from './helpers/background.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
@@ -226,7 +227,9 @@ async function startOnce(
     const backups = new DailyBackup({ ...config, environment: config.workers.environment }, context)
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
     if (replica) stops.push(replica.close)
-    const setup = setupOf(config, { publicUrl, settings, builtIn, backups, replica, keys })
+    const certificates = watchAccountCertificates(settings, runtime)
+    stops.push(certificates.stop)
+    const setup = setupOf(config, { publicUrl, settings, builtIn, backups, replica, keys, certificates })
     const parts = { ...managing, replica, setup }
     options.onStep?.('services')
     const pools = startWorkerPools(parts, config)

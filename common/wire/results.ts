@@ -57,6 +57,20 @@ export const Certificate = strict({
 })
 export type Certificate = Static<typeof Certificate>
 
+const ServerCertificate = strict({
+  host: Type.String({ maxLength: 255 }),
+  port: Port,
+  certificate: Certificate,
+})
+export type ServerCertificate = Static<typeof ServerCertificate>
+
+/** A server of one of Mailscout's own accounts. `certificate` is null until it has been read. */
+export const AccountCertificate = strict({
+  ...ServerCertificate.properties,
+  certificate: nullable(Certificate),
+})
+export type AccountCertificate = Static<typeof AccountCertificate>
+
 const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
 /** Why an MX would not take a message or its recipient. `blocked`: it refuses, perhaps only us. */
@@ -104,6 +118,8 @@ export const ResultDetail = strict({
   responder_version: Type.Optional(Type.String({ maxLength: 40 })),
   findings: Type.Optional(Type.Array(LimitExcess, { maxItems: 3 })),
   certificate: Type.Optional(Certificate),
+  /** For a mailbox check that passed: those of the mailbox and the submission server. */
+  other_certificates: Type.Optional(Type.Array(ServerCertificate, { maxItems: 2 })),
   /** In a route test: `certificate` is the server's second one, of this type. */
   key_type: Type.Optional(literals('RSA', 'ECDSA')),
   /**
@@ -322,6 +338,8 @@ export const Health = strict({
   /** For how long its resolver has said that its return domain has no mail server. */
   return_domain_missing_s: Type.Optional(Seconds),
   mail: Type.Optional(MailState),
+  /** Of its mailbox and its relay, if they are verified. */
+  certificates: Type.Optional(Type.Array(AccountCertificate, { maxItems: 2 })),
   /** While a new address is announced. */
   address: Type.Optional(AddressState),
 })

@@ -25,6 +25,7 @@ export const isTooOld = (version: string | null): boolean => isOlderVersion(vers
 /**
  * Such a probe or coordinator knows neither `tls: none` and `verify_tls` of an account's server, nor a
  * discovered service's `certificate`. The probe rejects a certificate for another name even if it is in `ca`.
+ * The coordinator knows neither a result's `other_certificates` nor the `certificates` of a health report.
  */
 export const isPreviousRelease = (version: string | null): boolean =>
   !isTooOld(version) && isOlderVersion(version, '0.9.0-0')

@@ -7,6 +7,7 @@ import type { Setup } from '../api/context.ts'
 import { buildServer, type ServerOptions } from '../api/server.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { CoordinatorConfig } from '../config.ts'
+import type { OwnCertificate } from '../core/warnings/evidence.ts'
 import { builtResponderPath } from '../flow/operations/downloads.ts'
 import { logReadiness, readinessFrom } from '../flow/operations/readiness.ts'
 import type { Stop } from '../helpers/background.ts'
@@ -26,10 +27,11 @@ type Parts = {
   backups: DailyBackup
   replica: Replica | undefined
   keys: CoordinatorKeys
+  certificates: { seen(): OwnCertificate[] }
 }
 
 export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
-  const { publicUrl, settings, builtIn, backups, replica, keys } = parts
+  const { publicUrl, settings, builtIn, backups, replica, keys, certificates } = parts
   // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
   const { dnsServers, isDemo, unread, dataDir, retentionDays } = config
   return {
@@ -47,6 +49,9 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
     ...(builtIn && { builtIn }),
     get replica() {
       return replica && { problem: replica.problem() }
+    },
+    get accountCertificates() {
+      return certificates.seen()
     },
     makesBackups: config.backups.keep > 0,
     backupMaker: backups,

@@ -158,7 +158,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   const opened = (itsVersion: string): void => {
     coordinatorVersion = itsVersion
     follower.review()
-    reporter.opened()
+    reporter.opened(itsVersion)
     secrets.opened()
     tokens.opened()
   }

@@ -7,13 +7,15 @@
  * An unacknowledged batch ends the session. The next session resends all unacknowledged records, and the
  * coordinator deduplicates them by id.
  */
+
 import { healthReportMsMax, resultsPerBatchMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { sortRecords } from './batch.ts'
+import { isPreviousRelease } from '../../common/wire/versions.ts'
+import { forPreviousRelease, sortRecords } from './batch.ts'
 import type { Identity } from './identity.ts'
 import { toCoordinator } from './parties.ts'
 import type { Spool } from './spool.ts'
@@ -48,7 +50,7 @@ export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
   /** The open session. Each gets a new object, so leftover work from the previous one can be detected. */
-  #session: object | undefined
+  #session: { version: string | null } | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0
   #healthDue = false
@@ -88,9 +90,9 @@ export class Reporter {
   }
 
   /** Call when a session opens. Resends all unacknowledged records, along with the probe's health. */
-  opened(): void {
+  opened(version: string | null = null): void {
     this.closed()
-    this.#session = {}
+    this.#session = { version }
     this.#healthDue = true
     void this.#pump()
   }
@@ -164,9 +166,10 @@ export class Reporter {
     this.#dropMalformed(malformed)
     const id = uuidv7(runtime)
     const reported = health()
+    const whole = { boot_id: runtime.bootId, health: reported, ...body }
     const batch = await seal(
       'result_batch',
-      { boot_id: runtime.bootId, health: reported, ...body },
+      isPreviousRelease(session.version) ? forPreviousRelease(whole) : whole,
       { ...toCoordinator(identity, runtime.wallMs()), id },
     )
     if (session !== this.#session) return true

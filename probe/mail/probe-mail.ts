@@ -90,7 +90,7 @@ export class ProbeMail {
     return this.#active.inbox.counters()
   }
 
-  health(): Pick<Health, 'mail' | 'sending' | 'return_domain_missing_s'> {
+  health(): Pick<Health, 'mail' | 'sending' | 'return_domain_missing_s' | 'certificates'> {
     return { ...this.#active.health(), mail: this.#mailState() }
   }
 

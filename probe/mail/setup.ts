@@ -1,4 +1,5 @@
 /** What runs for one set of mail settings: the inbox, the DKIM signer and the watch on the return domain. */
+import { CertificateWatch, type WatchedServer } from '../../common/certificate-watch.ts'
 import { secondMs } from '../../common/durations.ts'
 import { errorMessage, isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
@@ -15,6 +16,7 @@ import { watchHeloName } from '../sending/helo-name.ts'
 import { OwnSending } from '../sending/sending.ts'
 import type { Store } from '../store.ts'
 import { type SecretOf, withCentralMail } from './central.ts'
+import { accountServersOf } from './certificates.ts'
 
 export type SetupOptions = {
   /** As the host sets it. */
@@ -38,6 +40,7 @@ export class MailSetup {
   readonly heloName: () => string | undefined
   readonly #options: SetupOptions
   readonly #stopping = new AbortController()
+  readonly #certificates: CertificateWatch<WatchedServer>
   #returnDomain: ReturnDomainWatch | undefined
   #isOpen = false
   #failure: string | undefined
@@ -53,6 +56,8 @@ export class MailSetup {
         ? listener.inboxFor(setting.return_address, onMail)
         : createInbox({ config, runtime, logger }, store, onMail)
     this.sending = new OwnSending({ runtime, config, logger })
+    const servers = accountServersOf(config)
+    this.#certificates = new CertificateWatch(runtime, () => servers)
     this.heloName = watchHeloName(config, runtime, this.#stopping.signal)
   }
 
@@ -75,6 +80,7 @@ export class MailSetup {
     else if (!(await this.#tryOpening())) void this.#keepOpening()
     if (this.#stopping.signal.aborted) return
     void this.sending.start()
+    void this.#certificates.run(this.#stopping.signal)
     this.#returnDomain = watchReturnDomain(this.config, this.#options.runtime)
   }
 
@@ -85,8 +91,13 @@ export class MailSetup {
     await this.inbox.stop()
   }
 
-  health(): Pick<Health, 'sending' | 'return_domain_missing_s'> {
-    return { sending: this.sending.report(), ...this.#returnDomain?.report() }
+  health(): Pick<Health, 'sending' | 'return_domain_missing_s' | 'certificates'> {
+    const certificates = this.#certificates.seen().map(({ server: _, ...seen }) => seen)
+    return {
+      sending: this.sending.report(),
+      ...this.#returnDomain?.report(),
+      ...(certificates.length > 0 && { certificates }),
+    }
   }
 
   isReturnDomainGone(lastMailAgoMs: number): boolean {

@@ -2,7 +2,12 @@
 
 import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
-import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox/check.ts'
+import {
+  createMailboxes,
+  type LookOutcome,
+  type MailboxesOptions,
+  withCertificate,
+} from '../checks/mailbox/check.ts'
 import { createOutgoing, targetOfMailbox } from '../checks/outgoing.ts'
 import { createRouteChecker } from '../checks/routes/check-route.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
@@ -70,7 +75,9 @@ const lookAndSubmit =
     })
     if (submitted.kind === 'sent') {
       const outcome = await looking
-      return outcome?.kind === 'returned' ? { ...outcome, outgoing: submitted.sent.detail } : outcome
+      if (outcome?.kind !== 'returned') return outcome
+      const outgoing = submitted.sent.detail
+      return { ...outcome, back: withCertificate(outcome.back, submission, outgoing.certificate), outgoing }
     }
     const cancel = runtime.setTimer(Math.min(cleanupMsMax, how.budgetMs / 4), () => givenUp.abort())
     await looking

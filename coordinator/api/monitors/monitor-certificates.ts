@@ -14,7 +14,7 @@ export function showCertificates({
   const tests = latest.flatMap(({ test, detail, ...location }) =>
     test === null || detail === null ? [] : [{ ...location, ...test, detail }],
   )
-  return certificatesSeen({ tests, routes }, target.port ?? null).map(
+  return certificatesSeen({ tests, routes }, target).map(
     ({ probe_id: _, region: __, refused: ___, ...certificate }) => ({
       ...certificate,
       valid_from: isoTime(certificate.valid_from),

@@ -24,7 +24,8 @@ export const MonitorWarning = Type.Object({
       '`search_unfinished`: a mailbox check cannot search all folders for its missing messages. ' +
       '`location_failing`: some locations have been failing for an hour ' +
       'while others pass. `failing_since_edit`: the monitor worked, but no test has passed since its ' +
-      'target was changed. `never_passed`: a new monitor is still pending after a day',
+      'target was changed. `never_passed`: a new monitor is still pending after a day. ' +
+      "`former_mx`: its fixed host has left the domain's MX records",
     'route_failing',
   ),
   urgency: field(

@@ -6,7 +6,9 @@
 import { warnFromMs } from '../../../common/certificate-warning.ts'
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import { routeSharedMsMax } from '../../../common/limits.ts'
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import { isPass } from '../evaluation/verdict.ts'
 import type { CheckedRoute } from './mail-routes.ts'
 
 export type CertificateTest = {
@@ -36,10 +38,19 @@ const highestMs = dayMs
 /** A target without a port is a mail domain. */
 const smtpPort = 25
 
-/** Uses the latest test of each location and each route. `port` is that of the monitor's target. */
+/** The port of the server that the test names. A mailbox check may have failed at another than the first. */
+export function portOfTest(
+  target: MonitorTarget,
+  { outcome, detail }: Pick<CertificateTest, 'outcome' | 'detail'>,
+): number {
+  const submission = 'submission' in target && detail.direction === 'outgoing' ? target.submission : undefined
+  return (isPass(outcome) ? undefined : (detail.port ?? submission?.port)) ?? target.port ?? smtpPort
+}
+
+/** Uses the latest test of each location and each route. */
 export function certificatesSeen(
   { tests, routes }: { tests: readonly Omit<CertificateTest, 'port'>[]; routes: readonly CheckedRoute[] },
-  port: number | null,
+  target: MonitorTarget,
 ): SeenCertificate[] {
   // A route's session may be older than its test, and must not bring back a certificate that was replaced.
   const overRoutes = routes.flatMap(({ probe_id, region, outcome, detail, tested_ms }) =>
@@ -47,15 +58,26 @@ export function certificatesSeen(
       ? []
       : [{ probe_id, region, outcome, detail, started_ms: tested_ms - routeSharedMsMax }],
   )
-  return certificatesOf([...tests, ...overRoutes].map((test) => ({ ...test, port: port ?? smtpPort })))
+  return certificatesOf(
+    [...tests, ...overRoutes].map((test) => ({ ...test, port: portOfTest(target, test) })),
+  )
 }
 
 /** The latest certificate of each server. Identical ones from machines that share a name are listed once. */
 export function certificatesOf(tests: readonly CertificateTest[]): SeenCertificate[] {
   const newestFirst = tests.toSorted((a, b) => b.started_ms - a.started_ms)
   const seen = newestFirst.flatMap(({ detail, outcome, probe_id, region, port }) => {
-    const { certificate, mx, address, key_type } = detail
-    if (certificate === undefined || mx === undefined) return []
+    const { certificate, mx, address, key_type, other_certificates = [] } = detail
+    const others = other_certificates.map(({ host, port, certificate }) => ({
+      machine: `${host} ${port}`,
+      host,
+      port,
+      ...certificate,
+      probe_id,
+      region,
+      refused: false,
+    }))
+    if (certificate === undefined || mx === undefined) return others
     const refused = outcome === 'tls'
     return [
       {
@@ -68,11 +90,16 @@ export function certificatesOf(tests: readonly CertificateTest[]): SeenCertifica
         region,
         refused,
       },
+      ...others,
     ]
   })
   const byMachine = firstOf(seen, ({ machine }) => machine).map(({ machine: _, ...rest }) => rest)
   return firstOf(byMachine, ({ host, port, valid_until }) => `${host} ${port} ${valid_until}`)
 }
+
+/** Probes report no fingerprint. */
+export const keyOfCertificate = ({ subject, issuer, valid_until }: Certificate): string =>
+  `${subject} ${issuer} ${valid_until}`
 
 const firstOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
   [...Map.groupBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1))

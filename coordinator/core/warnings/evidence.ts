@@ -1,7 +1,7 @@
 /** What the kinds of warning look at, for each type of subject. */
 
 import type { TestPlan } from '../../../common/wire/assignment.ts'
-import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { AccountCertificate, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
@@ -63,6 +63,9 @@ export type Pending = {
   running_ms?: number
 }
 
+/** `mx`: the domain's present records, such as `10 mx.acme.example`. */
+export type LeftMx = { host: string; domain: string; mx: string[]; since_ms: number }
+
 /** What is known about one monitor's present target. A feature with warnings adds its own fields. */
 export interface MonitorEvidence extends Situation {
   is_service?: boolean
@@ -83,6 +86,8 @@ export interface MonitorEvidence extends Situation {
   offered?: OfferedMail | undefined
   /** The refusals of forwards that are the mailbox's fault. */
   shared_refusals?: readonly AlikeRefusals[]
+  /** Set if its fixed host has left a domain's MX records, and is not back. */
+  left_mx?: LeftMx | undefined
   awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
@@ -92,6 +97,10 @@ export const isMailArriving = (decision: string | null): boolean => decision ===
 
 /** The monitors that lack a quorum without a probe's results, except those that have an incident anyway. */
 export type MissingResults = { monitors: number }
+
+/** A server of one of Mailscout's own accounts, other than a probe's. */
+export type OwnCertificate = AccountCertificate & { account: OwnAccount }
+export type OwnAccount = 'alerts' | 'forwards' | 'reports'
 
 /** What the probes' faults mean for the monitors. */
 export type FleetImpact = {
@@ -175,6 +184,8 @@ export interface InstallationEvidence {
   replica: { problem: string | null } | null
   /** Only with an offline root key: when the last certificate ends. Without `probe`, the coordinator's. */
   offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
+  /** Without those of the probes, which are in their health reports. */
+  account_certificates?: readonly OwnCertificate[] | undefined
   backups: DailyBackups | null
   upgrade?: Upgrade | null
   lost_key?: LostKey | null

@@ -6,6 +6,7 @@ import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
 import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
 import { destinationDisabled } from './kinds/destination/disabled.ts'
 import { destinationFailing } from './kinds/destination/failing.ts'
+import { accountCertificate } from './kinds/installation/account-certificate.ts'
 import { alertAccountFailing, smsGatewayFailing } from './kinds/installation/alert-accounts.ts'
 import { workFailing } from './kinds/installation/background-work.ts'
 import { backupFailing } from './kinds/installation/backup.ts'
@@ -25,6 +26,7 @@ import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
 import { failingSinceEdit } from './kinds/monitor/failing-since-edit.ts'
 import { filedAsJunk } from './kinds/monitor/filed-as-junk.ts'
+import { formerMx } from './kinds/monitor/former-mx.ts'
 import { forwardRefused } from './kinds/monitor/forward-refused.ts'
 import { locationFailing } from './kinds/monitor/location-failing.ts'
 import { mailLoss } from './kinds/monitor/mail-loss.ts'
@@ -72,6 +74,7 @@ const bySubject = {
     sender_blocked: senderBlocked,
     filed_as_junk: filedAsJunk,
     route_failing: routeFailing,
+    former_mx: formerMx,
     certificate_expires: certificateExpires,
     near_limit: nearLimit,
     search_unfinished: searchUnfinished,
@@ -113,6 +116,7 @@ const bySubject = {
     disk: diskFilling,
     replica: replicaUnused,
     signing_certificate: certificateExpiring,
+    account_certificate: accountCertificate,
     key_lost: keyLost,
     ...reportWarnings.installation,
     forward_mailbox: forwardMailboxFailing,

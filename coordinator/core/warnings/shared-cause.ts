@@ -112,6 +112,7 @@ const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = 
   tls_failing: null,
   provider_rejecting: null,
   // These need a remedy of their own, whatever else fails.
+  former_mx: null,
   sending_surge: null,
   filter_open: null,
   // Silence shows no cause.

@@ -18,6 +18,7 @@ import {
   type Observer,
   withResults,
 } from '../../core/domains/tally.ts'
+import { requestMxReviews } from '../../store/domains/left-mx.ts'
 import { expediteLookUps, markUnlinked } from '../../store/domains/registrations.ts'
 import {
   changeSchedule,
@@ -64,8 +65,10 @@ export async function takeDomainResults(
       changes.map((change) => ({ ...change, id: uuidv7(runtime) })),
     )
     const { customer_id, id } = domain
-    if (customer_id !== null && changes.some(({ kind }) => kind === 'mx'))
+    if (customer_id !== null && changes.some(({ kind }) => kind === 'mx')) {
       await noteSigns(sql, [{ kind: 'domain', id }])
+      await requestMxReviews(sql, id)
+    }
     if (!isDeepStrictEqual(mxOf(domain.records), mxOf(records))) await markUnlinked(sql, domain.id)
     // A hold first shows as missing records.
     if (mxOf(domain.records).length > 0 && mxOf(records).length === 0) await expediteLookUps(sql, domain.id)

@@ -10,6 +10,7 @@ import type { Installation } from '../../core/monitors/time-to-alert/time-to-ale
 import { smsDelivery } from '../../core/notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { LostKey } from '../../core/operations/root-key.ts'
+import type { OwnCertificate } from '../../core/warnings/evidence.ts'
 import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
@@ -25,6 +26,7 @@ export type SetupFacts = {
   readonly replica?: { problem: string | null } | undefined
   /** Only with an offline root key: when `coordinator.crt` expires. */
   certifiedUntilMs?: number | undefined
+  readonly accountCertificates?: readonly OwnCertificate[]
   lostKey?: LostKey | null
   /** This coordinator makes the backups unless another one does. */
   makesBackups?: boolean

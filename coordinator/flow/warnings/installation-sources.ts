@@ -50,6 +50,10 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     read: async ({ sql, setup: { certifiedUntilMs: until_ms } }) =>
       until_ms === undefined ? undefined : [{ until_ms }, ...(await listCertificateEnds(sql))],
   },
+  account_certificates: {
+    what: "the accounts' certificates",
+    read: ({ setup }) => setup.accountCertificates,
+  },
   lost_key: { what: 'the keys', read: ({ setup }) => setup.lostKey ?? null },
   ...featureSources,
   backups: {

@@ -35,6 +35,7 @@ const stableFields: ReadonlySet<string> = new Set<keyof ResultDetail>([
   'via',
   'responder_version',
   'certificate',
+  'other_certificates',
   'relay',
   'direction',
   'filed_as_junk',

@@ -15,6 +15,7 @@ import { isOpen } from '../../core/warnings/reconcile.ts'
 import { loadFeatureEvidence } from '../../features/stored.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import { leftMxOfMonitors } from '../domains/left-mx.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
 import { locationOf, newestResult } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
@@ -50,7 +51,6 @@ type Row = OfMonitor &
   Pick<Tables['monitors'], 'id' | 'name' | 'kind' | 'timeout_s'> & {
     customer_name: string
     policy: ReviewedMonitor['policy']
-    port: number | null
     domain: string | null
     target: MonitorTarget
     is_tested: boolean
@@ -64,7 +64,7 @@ type Row = OfMonitor &
 
 export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
   const monitors = await sql<Row[]>`
-    select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind, (m.target->>'port')::int as port,
+    select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind,
       m.deleted_at is null and m.pause is null as is_tested, s.decision, m.timeout_s, m.target,
       s.incident_id is not null as has_incident, s.failing_locations,
       coalesce(s.state->'blocked', '{}') as blocked, s.state->'awaited_root_key' as awaited_root_key,
@@ -94,14 +94,18 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
   const mayWarnOfRefusal = [...tests.values()]
     .flat()
     .some(({ detail: { reason_code } }) => isForwardRefusal(reason_code) && reason_code !== 'mailbox_refused')
-  const [pending, offered, troubled_probes, shared_refusals] = await Promise.all([
+  const [pending, offered, troubled_probes, shared_refusals, leftMx] = await Promise.all([
     pendingOfMonitors(sql, tested.filter(isPending)),
     offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
     tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
     mayWarnOfRefusal ? listSharedRefusals(sql) : [],
+    leftMxOfMonitors(
+      sql,
+      tested.filter(({ target }) => target.host !== undefined),
+    ),
   ])
   return monitors.map((monitor) => {
-    const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
+    const { customer_id, monitor_id, name, customer_name, policy, kind, is_tested, now_ms } = monitor
     const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
     const evidence = {
       ...latest,
@@ -112,10 +116,11 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       troubled_probes,
       shared_refusals,
       offered: offered.get(monitor_id),
-      certificates: certificatesSeen(latest, port),
+      certificates: certificatesSeen(latest, monitor.target),
       blocks: blocks.get(monitor_id) ?? [],
       junk: junk.get(monitor_id) ?? [],
       loss: losses.get(monitor_id),
+      left_mx: leftMx.get(monitor_id),
       domain: domains.get(monitor_id) ?? null,
       ...ofFeatures(monitor_id),
       awaited_root_key: monitor.awaited_root_key,

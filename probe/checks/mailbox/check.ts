@@ -7,6 +7,7 @@
  * time and leaves none open.
  */
 
+import type { Certificate } from '../../../common/dialogue/certificate.ts'
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
 import { responseIn } from '../../../common/dialogue/failure.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
@@ -17,7 +18,7 @@ import type { Mailbox, PlanOf, TestPlan } from '../../../common/wire/assignment.
 import type { Identity } from '../../link/identity.ts'
 import { failureOf } from '../../runner/failed-attempt.ts'
 import { lacksRoute } from '../../runner/own-network.ts'
-import type { Failure, SendingOutcome, TestEvent } from '../../runner/round-trip-state.ts'
+import type { Failure, ReceivedReply, SendingOutcome, TestEvent } from '../../runner/round-trip-state.ts'
 import type { Mailer } from '../../runner/send-mail.ts'
 import type { MailboxOrder } from '../../runner/test-order.ts'
 import { uncountedKindOf } from '../../runner/uncounted.ts'
@@ -125,7 +126,12 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
               ...(reader.spamFolder?.() !== undefined && { filed_as_junk: true }),
             },
           }
-          return foundAt && { kind: 'returned', back: { at: foundAt, ...back } }
+          return (
+            foundAt && {
+              kind: 'returned',
+              back: withCertificate({ at: foundAt, ...back }, mailbox, reader.certificate()),
+            }
+          )
         } finally {
           reader.close()
         }
@@ -140,6 +146,17 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
       }
     },
   }
+}
+
+/** The result's own `certificate` is that of the server which accepted the message. */
+export function withCertificate(
+  back: ReceivedReply,
+  { host, port }: { host: string; port: number },
+  certificate: Certificate | undefined,
+): ReceivedReply {
+  if (certificate === undefined) return back
+  const other_certificates = [...(back.detail.other_certificates ?? []), { host, port, certificate }]
+  return { ...back, detail: { ...back.detail, other_certificates } }
 }
 
 /** The login runs as a service check, so it fails in the same ways and with the same messages. */

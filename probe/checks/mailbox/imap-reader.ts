@@ -3,6 +3,7 @@
  * Other people's messages are not moved and keep their flags.
  */
 
+import type { Certificate } from '../../../common/dialogue/certificate.ts'
 import { DialogueFailure, responseIn } from '../../../common/dialogue/failure.ts'
 import {
   type FilterFolder,
@@ -103,6 +104,10 @@ export class ImapReader implements Reader {
   spamFolder(): string | undefined {
     const found = this.#filed.find(({ scan, isSpam }) => isSpam && scan.foundAt)
     return found && decodeFolder(found.name)
+  }
+
+  certificate(): Certificate | undefined {
+    return this.#open?.session.talk.channel.tls?.certificate
   }
 
   get #foundAt(): Instant | undefined {

@@ -2,6 +2,7 @@
  * Reads a mailbox over POP3. A session shows only the messages that existed when it began, so each poll opens
  * a new one. Messages are read with TOP, which unlike RETR does not mark them as read.
  */
+import type { Certificate } from '../../../common/dialogue/certificate.ts'
 import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { hourMs } from '../../../common/durations.ts'
 import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
@@ -26,6 +27,7 @@ export class Pop3Reader implements Reader {
   /** Keyed by unique id. `headers`: the headers do not look like ours, and the body is still unread. */
   readonly #read = new Map<string, 'headers' | 'all'>()
   #foundAt: Instant | undefined
+  #certificate: Certificate | undefined
 
   constructor(mailbox: TargetOf<'pop3'>, options: ReaderOptions) {
     this.#mailbox = mailbox
@@ -40,6 +42,7 @@ export class Pop3Reader implements Reader {
         const { talk } = session
         return await talk.run(async () => {
           await talk.opening(() => session.open(this.#mailbox))
+          this.#certificate = talk.channel.tls?.certificate
           await talk.during('auth', () => session.logIn(login))
           const at = instantNow(runtime)
           await talk.during('fetch', () => this.#readNew(session, at))
@@ -53,6 +56,10 @@ export class Pop3Reader implements Reader {
       if (this.#foundAt === undefined) throw error
     }
     return this.#foundAt
+  }
+
+  certificate(): Certificate | undefined {
+    return this.#certificate
   }
 
   async rest(ms: number): Promise<void> {

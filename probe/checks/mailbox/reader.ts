@@ -1,4 +1,5 @@
 /** Polls a mailbox for a test message. Implemented once per protocol. */
+import type { Certificate } from '../../../common/dialogue/certificate.ts'
 import type { Instant } from '../../../common/runtime.ts'
 import type { CheckOptions, Contents } from '../check.ts'
 import type { Claim } from './own-mail.ts'
@@ -14,6 +15,8 @@ export type Reader = {
   hasSearched?(): boolean
   /** Set if the message was found in one. */
   spamFolder?(): string | undefined
+  /** The one that the server presented to the latest session. */
+  certificate(): Certificate | undefined
   /** Resolves when new mail may have arrived, or after `ms`. */
   rest(ms: number): Promise<void>
   close(): void

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import type { LimitExcess, ResultDetail } from '../../../common/wire/results.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
-import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -70,4 +70,21 @@ test('a filling mailbox causes a warning, based on the newest test that could re
   ])
   await monitor.report('eu', [{ outcome: 'ok', agoS: 40, detail: server }])
   expect((await shown(monitor)).notices).toEqual([])
+})
+
+test("a mailbox check warns of its mailbox's certificate, once if other servers present it too", async () => {
+  const mailbox = { ...service.target, protocol: 'imap', auth: { user: 'scout', secret: newId() } } as const
+  const settings = { kind: 'mailbox', target: { address: 'scout@acme.example', mailbox } } as const
+  const monitor = await WatchedMonitor.create(api, { settings })
+  const { certificate = expect.fail() } = withCertificate(2.5)
+  const other_certificates = [993, 587].map((port) => ({ host: 'mail.acme.example', port, certificate }))
+  const detail = { ...withCertificate(60), port: 993, other_certificates }
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail }])
+  const { notices, certificates, open_warnings } = await shown(monitor)
+  expect(open_warnings).toBe(1)
+  expect(notices[0].text).toMatch(/^the certificate of mail\.acme\.example on port 993 expires .* in 2 days/)
+  expect(certificates).toMatchObject([{ port: 25 }, { port: 993 }, { port: 587 }])
+
+  await monitor.report('eu', [{ outcome: 'auth', agoS: 50, detail: { ...server, certificate, port: 993 } }])
+  expect((await shown(monitor)).certificates).toMatchObject([{ port: 993 }])
 })

@@ -326,6 +326,23 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
       expect(await mails()).toEqual([])
     })
 
+    test.each(['imap', 'pop3'] as const)(
+      'reports the certificate of each server, with %s',
+      async (protocol) => {
+        const { probe, target, run, result } = await world(protocol)
+        const { key, cert: ca } = certificate ?? expect.fail()
+        const { password } = dovecot
+        const { port } = await submissionServer({ key, cert: ca, password, portFor: () => probe.inboxPort() })
+        const mailbox = { ...target.mailbox, tls: 'starttls', ca } as const
+        run({ target: { ...target, mailbox, submission: { host: '127.0.0.1', port, tls: 'starttls', ca } } })
+        const presented = { host: '127.0.0.1', certificate: { subject: 'localhost' } }
+        expect((await result()).detail.other_certificates).toMatchObject([
+          { ...presented, port: mailbox.port },
+          { ...presented, port },
+        ])
+      },
+    )
+
     test('names the direction in which the message is lost', async () => {
       const incoming = await bothWays()
       const outgoing = await bothWays({ forwards: false })

@@ -81,6 +81,13 @@ function randomDetail(random: Random): ResultDetail {
     port: 993,
     attempts: random.pick([0, 1, 2 ** 53 - 1, 1e300]),
     key_type: 'RSA',
+    other_certificates: [
+      {
+        host: text(),
+        port: 993,
+        certificate: { subject: text(), issuer: text(), valid_from: 0, valid_until: 1 },
+      },
+    ],
     last_failed_attempt: { outcome: 'unreachable', started_at: 1_800_000_000_000 },
     other_failed_attempt: { outcome: 'deferred', started_at: 1_800_000_000_000 },
     mx_answer: { outcome: 'deferred', server_words: '451 4.3.0 Try again' },

@@ -87,6 +87,7 @@ const samples: Record<WarningKind, object[]> = {
   sender_blocked: [{ locations: [{ region: 'Singapore', server: host, words: listed }] }],
   filed_as_junk: [{ locations: [] }, { locations: [], in_mailbox: true }],
   route_failing: [{ mx: `mx2.${domain}`, family: 'ipv6', since_ms, outcome: 'unreachable', words: null }],
+  former_mx: [{ host, domain, mx: ['10 mx.hoster.example'] }],
   certificate_expires: [3, -1].map((days) => ({
     servers: [{ host, port: 25, valid_until: now_ms + days * dayMs }],
   })),
@@ -208,6 +209,22 @@ const samples: Record<WarningKind, object[]> = {
   replica: found('replica', { replica: { problem: 'it is 5 min behind' } }),
   signing_certificate: found('signing_certificate', {
     offline_certificates: [{ until_ms: now_ms + 9 * dayMs }],
+  }),
+  account_certificate: found('account_certificate', {
+    probes: [],
+    account_certificates: [
+      {
+        account: 'alerts',
+        host: 'smtp.hoster.example',
+        port: 587,
+        certificate: {
+          subject: '',
+          issuer: '',
+          valid_from: now_ms - 81 * dayMs,
+          valid_until: now_ms + 9 * dayMs,
+        },
+      },
+    ],
   }),
   key_lost: found('key_lost', { lost_key: { name: 'coordinator.pem', folder: '/data/keys', advice: '' } }),
   report_mailbox: found(

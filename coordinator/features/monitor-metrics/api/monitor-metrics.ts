@@ -3,12 +3,11 @@
 import { Registry } from '@prometheus-io/client'
 import { dayMs } from '../../../../common/durations.ts'
 import { MailscoutError } from '../../../../common/errors.ts'
-import { smtpPort } from '../../../../common/smtp/mx.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from '../../../api/context.ts'
 import { decisions } from '../../../contract/monitors/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../../contract/schemas.ts'
 import { teamId } from '../../../core/access/team.ts'
-import { certificatesOf } from '../../../core/monitors/certificates.ts'
+import { certificatesOf, portOfTest } from '../../../core/monitors/certificates.ts'
 import { pluginStateOf, pluginStates } from '../../../core/monitors/plugin-state.ts'
 import { evaluationDelayS } from '../../../core/monitors/time-to-alert/detection-bound.ts'
 import { databaseNowMs } from '../../../store/db/clock.ts'
@@ -101,11 +100,12 @@ function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number, evaluati
       if (rtt_ms !== null) add(duration, rtt_ms / 1000, { region })
       if (passed_ms !== null) add(passed, passed_ms / 1000, { region })
     }
-    const port = target.port ?? smtpPort
-    const met = certificatesOf(vantages.map((location) => ({ ...location, port })))
-    // If a host has several certificates, report the one that expires first.
+    const met = certificatesOf(
+      vantages.map((location) => ({ ...location, port: portOfTest(target, location) })),
+    )
+    // If a server has several certificates, report the one that expires first.
     const lastToEnd = met.toSorted((a, b) => b.valid_until - a.valid_until)
-    for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
+    for (const { host, port, valid_until } of lastOf(lastToEnd, ({ host, port }) => `${host} ${port}`))
       add(certificate, (valid_until - nowMs) / dayMs, { host, port })
   }
   return gaugesText([decision, state, incidents, paused, duration, passed, certificate])

@@ -48,10 +48,17 @@ export const aboutMonitors = {
     todo: `Repair the host, or leave it out of DNS for a day. If IPv6 fails for many monitors from one probe,
       check that probe's network.`,
   },
+  former_mx: {
+    means: `The monitor's **Host** left its domain's MX records over an hour ago, so its tests can pass while
+      the mail goes elsewhere. An SMTP check without an address gets this warning on port 25, if another
+      monitor tests the domain, and the host is no MX of any monitored domain.`,
+    todo: '[Edit the monitor](../testing/changes.md), or mute the warning if you mean to test that host.',
+  },
   certificate_expires: {
     means: `A certificate has 21 days left. With a lifetime of up to 100 days, the warning opens at 12 days,
       or at a quarter of the lifetime if that is less. Its urgency rises at 3 days and on the last day,
-      without another message. A self-signed certificate that the monitor does not verify gets no warning.`,
+      without another message. A self-signed certificate that the monitor does not verify gets no warning.
+      A mailbox check also watches its mailbox and its outgoing server, with probes of 0.9 or later.`,
     todo: 'Renew the certificate. If the warning stays, some server has not loaded the new one.',
   },
   near_limit: {

@@ -75,6 +75,12 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
       80 % of the free space would last that long.`,
   },
   replica: { means: 'The coordinator cannot use the standby database for reading.' },
+  account_certificate: {
+    means: `The certificate of a server that Mailscout logs in to [expires soon](#certificate_expires): that
+      of the account for alert e-mails, the forward mailbox, the DMARC mailbox, or the mailbox or relay of a
+      probe of 0.9 or later. It is read every 6 hours, without a login, unless verification is off.`,
+    todo: 'Renew the certificate, or ask whoever runs the server. The fault ends within 20 minutes of that.',
+  },
   signing_certificate: {
     means: `With an [offline root key](../operation/backups.md#keep-the-root-key-offline), the coordinator's
       certificate expires within 14 days, or a probe's last certificate within 3.`,

@@ -5,6 +5,7 @@ import type { Certificate } from '../../../../../common/wire/results.ts'
 import {
   expiryStepsMs,
   expiryWarning,
+  keyOfCertificate,
   needsExpiryWarning,
   type SeenCertificate,
   timeLeft,
@@ -15,8 +16,9 @@ import { type Kind, withOthers } from '../../kind.ts'
 /** Longer than any test interval, so that some result schedules the review for the exact time. */
 const lookAheadMs = 2 * dayMs
 
-/** Probes report no fingerprint. */
-const keyOf = ({ subject, issuer, valid_until }: Certificate): string => `${subject} ${issuer} ${valid_until}`
+const isNearExpiry = (certificate: Certificate | undefined, refused: boolean, nowMs: number): boolean =>
+  certificate !== undefined && needsExpiryWarning({ ...certificate, refused }, nowMs + lookAheadMs)
+
 const serverOf = ({ host, port }: SeenCertificate): string => `${host} on port ${port}`
 
 export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
@@ -25,7 +27,7 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
     const expiring = certificates
       .filter((certificate) => needsExpiryWarning(certificate, now_ms))
       .toSorted((a, b) => a.host.localeCompare(b.host))
-    return [...Map.groupBy(expiring, keyOf)].flatMap(([key, servers]) =>
+    return [...Map.groupBy(expiring, keyOfCertificate)].flatMap(([key, servers]) =>
       servers.slice(0, 1).map((first) => ({
         key,
         urgency: urgencyOf(first, now_ms),
@@ -45,7 +47,10 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
       )
         return false
       const presented = certificates.filter((certificate) => serverOf(certificate) === serverOf(server))
-      return presented.length > 0 && presented.every((certificate) => keyOf(certificate) !== keyOf(server))
+      return (
+        presented.length > 0 &&
+        presented.every((certificate) => keyOfCertificate(certificate) !== keyOfCertificate(server))
+      )
     }),
 
   brief({ servers: [first] }, { now_ms }) {
@@ -60,9 +65,9 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
     ),
   byLocation: ({ servers }, { now_ms }) =>
     servers.map((server) => ({ ...server, text: expiryWarning(server, now_ms) })),
-  isSuggestedBy: ({ outcome, detail: { certificate } }, nowMs) =>
-    certificate !== undefined &&
-    needsExpiryWarning({ ...certificate, refused: outcome === 'tls' }, nowMs + lookAheadMs),
+  isSuggestedBy: ({ outcome, detail: { certificate, other_certificates } }, nowMs) =>
+    isNearExpiry(certificate, outcome === 'tls', nowMs) ||
+    other_certificates?.some((other) => isNearExpiry(other.certificate, false, nowMs)) === true,
   changesAt: ({ certificates }) => certificates.flatMap(expiryStepsMs),
   spansMonitors: true,
 }
