@@ -124,8 +124,10 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
     body: query({}),
     response: { 202: Jobs },
   }
-  routes.route('POST', '/:id/test', test, async (request, reply) =>
-    change(context, { request, reply: reply.code(202) }, async (tx) => {
+  routes.route('POST', '/:id/test', test, async (request, reply) => {
+    // Ends the built-in probe's old run, which would still refuse a network that was just allowed.
+    await context.setup.builtIn?.review()
+    return await change(context, { request, reply: reply.code(202) }, async (tx) => {
       const monitor = await knownMonitor(tx.sql, request.identity.customer_id, request.params.id)
       requireUnpaused(monitor)
       const allowed = context.testNow.take(monitor.id, context.runtime.monotonicMs())
@@ -134,6 +136,6 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
         'This monitor was tested several times just now: try again later',
         allowed.retryAfterS,
       )
-    }),
-  )
+    })
+  })
 }

@@ -1,12 +1,15 @@
 /** The certificates of Mailscout's own accounts are read over real sockets. */
+
 import { createSecureContext } from 'node:tls'
 import { expect, test } from 'vitest'
 import { CertificateWatch } from '../../../common/certificate-watch.ts'
-import { hourMs } from '../../../common/durations.ts'
+import { hourMs, minuteMs } from '../../../common/durations.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'
+import { watchAccountCertificates } from '../../../coordinator/flow/operations/account-certificates.ts'
 import type { ProbeConfig } from '../../../probe/config.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { accountServersOf } from '../../../probe/mail/certificates.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
 
@@ -64,4 +67,16 @@ test('a server is left alone if it is not verified, or if its address is not all
   const guard = { resolver: createResolver([]), admit: () => ({ allowed: false, reason: 'private' }) }
   expect(await watchOf({ relay: { ...relayAt(relay.port), guard } })(0)).toEqual([null])
   expect(relay.connections()).toBe(0)
+})
+
+test('the coordinator reads that of the account for alert e-mails, a minute after its start', async () => {
+  await using server = await scriptServer(smtp('alerts.example'))
+  const runtime = new FakeRuntime()
+  const account = { host: '127.0.0.1', port: server.port, tls: 'implicit', from: 'a@example.org' } as const
+  const watch = watchAccountCertificates(testSettings({ smtp: account }), runtime)
+  expect(watch.seen()).toMatchObject([{ account: 'alerts', certificate: null }])
+  runtime.advance(minuteMs)
+  await server.closed
+  await watch.stop()
+  expect(watch.seen()).toMatchObject([{ certificate: { subject: 'alerts.example' } }])
 })

@@ -163,3 +163,13 @@ describe('a password in several monitors', () => {
     expect(await passwordsOf([first, ...others])).toEqual(Array(3).fill('mistyped'))
   })
 })
+
+test('only the operator learns which private addresses a host needs to have allowed', async () => {
+  const find = (host: string, ask = api.operator) => ask('GET', `/v1/monitors/private-addresses?host=${host}`)
+  const addressesOf = async (host: string) => (await find(host)).body.addresses
+  expect(await addressesOf('10.0.0.25:993')).toEqual(['10.0.0.25'])
+  expect(await addressesOf('unknown.example')).toEqual([])
+  expect((await find('10.0.0.25', (await api.customer('Eagle')).ask)).status).toBe(403)
+  await api.operator('PATCH', '/v1/settings', { monitored_networks: ['10.0.0.0/24'] })
+  expect(await addressesOf('10.0.0.25')).toEqual([])
+})

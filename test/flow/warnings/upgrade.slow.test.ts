@@ -8,7 +8,9 @@ import { databaseOfRelease } from '../../support/database/released.ts'
 import { endProblem, holdProblem, problemNames } from '../../support/warnings/problems.ts'
 import { WarningStory } from '../../support/warnings/story.ts'
 
-const releasedProblems = problemNames.filter((name) => name !== 'signing_certificate')
+const releasedProblems = problemNames.filter(
+  (name) => name !== 'signing_certificate' && name !== 'account_certificate',
+)
 
 /** `changes`: SQL that runs before the upgrade. */
 async function upgraded(changes = ''): Promise<WarningStory> {

@@ -22,6 +22,22 @@ const setHealth =
   ({ admin }) =>
     admin`update probes set health = ${admin.json(health as never)} where region = ${region}`
 
+/** The account for alerts and a probe's relay are at one server. */
+const accountsExpiring =
+  (days: number): Change =>
+  (story) => {
+    const valid_until = storyStartMs + days * dayMs
+    const certificate = {
+      subject: 'hoster',
+      issuer: 'R11',
+      valid_from: valid_until - 90 * dayMs,
+      valid_until,
+    }
+    const seen = { host: 'smtp.hoster.example', port: 587, certificate }
+    Object.assign(story.setup, { accountCertificates: [{ account: 'alerts', ...seen }] })
+    return setHealth('eu', { certificates: [seen] })(story)
+  }
+
 const selfChecks =
   (outcome: string): Change =>
   async ({ admin }) => {
@@ -143,6 +159,7 @@ export const problems = {
       await admin`update probe_certificates set not_after = not_after + interval '30 days'`
     },
   },
+  account_certificate: { begin: accountsExpiring(2), end: accountsExpiring(89) },
   report_mailbox: {
     begin: ({ admin }) => admin`
       insert into report_mailbox (account, problem, failing_since)

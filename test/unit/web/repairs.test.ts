@@ -44,6 +44,7 @@ test.each([
   ['IMAP mail.acme.example', 'imaps://imap.acme.example:993', 'IMAP imap.acme.example'],
   ['Mail.Acme.example:993.', 'imap.acme.example', 'imap.acme.example:993.'],
   ['IMAP webmail.acme.example', 'imap.acme.example', 'IMAP webmail.acme.example'],
+  ['IMAP mail.acme.example', 'imaps://ann:secret@imap.acme.example', 'IMAP mail.acme.example'],
   ['IMAP mail.acme.example', undefined, 'IMAP mail.acme.example'],
 ])('the name %j follows the host to %j as %j', (name, host, renamed) =>
   expect(nameAfter(name, { host: 'mail.acme.example' }, { host })).toBe(renamed),

@@ -1,12 +1,15 @@
 /** The hosts in a monitor's target, as saved or as typed. Pure. */
-import { readPastedHost } from '../../../contract/monitors/pasted-host.ts'
 import { valueAt } from '../../forms/values.ts'
+
+/** Users also paste URLs and `host:port`. A login in one must not be copied anywhere. */
+const bareHost = (typed: string): string =>
+  typed.includes('@') ? '' : typed.replace(/^\w+:\/\/|\/.*/g, '').replace(/^([^:]*):\d*$/, '$1')
 
 /** Always in the same places, so that two targets can be compared. A host that is not set is empty. */
 export const hostsOf = (target: unknown): string[] =>
   ['host', 'mailbox.host', 'submission.host'].map((path) => {
     const typed = valueAt(target, path)
-    return typeof typed === 'string' ? readPastedHost(typed.trim()).host : ''
+    return typeof typed === 'string' ? bareHost(typed.trim().toLowerCase()) : ''
   })
 
 /** The name with each former host replaced by its successor, unless another server of the target keeps it. */

@@ -4,6 +4,7 @@ import type { Incident, Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
+import { lazy } from '../../parts/lazy.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, MarkNotice, StateShape } from '../../parts/mark.tsx'
 import { MonitorPlace } from '../../parts/monitor-place.tsx'
@@ -29,7 +30,6 @@ import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
 import { ConfirmationPanel, showsConfirmation } from '../incidents/quorum.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
-import { AwaitedTest } from './awaited-test.tsx'
 import { FailurePeriodsPanel } from './failure-periods.tsx'
 import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
@@ -43,6 +43,8 @@ import { ResponderPanel } from './responder-panel.tsx'
 import { ResultsTable } from './results-table.tsx'
 import { SendingAddressesPanel } from './sending-addresses.tsx'
 import { TimeChanges } from './time-changes.tsx'
+
+const AwaitedTest = lazy('the test', async () => (await import('./awaited-test.tsx')).AwaitedTest)
 
 const tabs = [
   { id: '', title: 'Summary', View: SummaryTab },
