@@ -27,7 +27,7 @@ export function registerPrivateAddresses(app: ApiServer, { setup, settings }: Ap
   const schema = {
     tags: ['monitors'],
     operationId: 'findPrivateAddresses',
-    summary: 'Find the addresses that must be allowed before a host is tested',
+    summary: "Find a host's private addresses that are not allowed yet",
     description: 'The coordinator looks the host up, and connects to nothing.',
     querystring: query({ host }),
     response: { 200: PrivateAddresses },

@@ -10,7 +10,8 @@ import type { SettingWarning } from './setting-warnings.ts'
  * keeps its password when this one changes.
  */
 export function isSameAccount(target: MonitorTarget, other: MonitorTarget): boolean {
-  const [own, its] = [accessOf(target), accessOf(other)]
+  const own = accessOf(target)
+  const its = accessOf(other)
   const isNear = domainOfTarget({ host: own.host ?? '' }) === domainOfTarget({ host: its.host ?? '' })
   return (isNear || own.auth?.user.includes('@') === true) && !protectsLess(its, own)
 }

@@ -1,4 +1,4 @@
-/** The accounts whose certificates the coordinator reads. Each probe, also the built-in one, reads its own. */
+/** The accounts whose certificates the coordinator reads. Each probe reads those of its own account. */
 import { CertificateWatch, type WatchedServer } from '../../../common/certificate-watch.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { createAccountResolver } from '../../../common/smtp/mx.ts'

@@ -1,6 +1,6 @@
 /**
  * Gives a new login to the monitors that had the old one. The request names them, because a secret must not
- * go to a server that nobody has looked at, and because two servers may change their passwords at other times.
+ * go to a server that nobody has looked at, and two servers may change their passwords at different times.
  */
 import type { Static } from 'typebox'
 import { accessOf, type MonitorTarget } from '../../../common/wire/assignment.ts'

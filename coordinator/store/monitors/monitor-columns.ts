@@ -44,7 +44,7 @@ export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
 export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
   sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`
 
-/** For notes on running tests, which have no generation: the test began after the last edit of `monitors m`. */
+/** For notes on running tests, which have no generation: the test began after `monitors m` was edited. */
 export const isSinceEdit = (sql: Sql): Part => sql`(started_at < m.edited_at) is not true`
 
 /** For a `from` clause: these monitors as `m`, their active assignments as `a` and those probes as `p`. */

@@ -24,10 +24,8 @@ export function whyStillWaiting(
     ...ended.map((result) => [result.region, failure(result, kind)] as const),
     ...underWay.map((test) => [test.region, soFar(test, kind)] as const),
   ])
-  if (textByRegion.size === 0)
-    return [
-      `The ${monitor.decision === 'pending' ? 'first ' : ''}tests are running. They can take up to ${seconds(timeout_s)}.`,
-    ]
+  const tests = monitor.decision === 'pending' ? 'The first tests' : 'The tests'
+  if (textByRegion.size === 0) return [`${tests} are running. They can take up to ${seconds(timeout_s)}.`]
   const last = ended.at(-1)?.detail
   const isSilent = monitor.target.domain && last?.stage === 'connect' && last.reason_code === 'timed_out'
   const hints = isSilent ? ['If port 25 is blocked for the probes, turn on "Check DNS only".'] : []

@@ -101,7 +101,7 @@ export const isBeforeSetup = (
   { outcome, started_at }: Pick<Result, 'outcome' | 'started_at'>,
 ): boolean => watched_since !== null && started_at < watched_since && outcomeMark(outcome).tone === 'bad'
 
-/** Once the present target has passed, such tests are the monitor's history. A summary's have no generation. */
+/** Once the present target has passed, such tests are history. Those of a summary have no generation. */
 export const isOfEarlierTarget = (
   { decision, decision_since, edit_generation }: Monitor,
   { generation, started_at }: Pick<Result, 'started_at'> & { generation?: number },

@@ -161,6 +161,9 @@ test('the same reads show each customer its own data', async () => {
       collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||
+      // Its monitor has no login. monitors/repairs.test.ts has two customers with the same one.
+      url.endsWith('/same-login') ||
+      url.endsWith('/private-addresses') ||
       /\/(availability|certificate-changes|counts|failure-periods|history|preview|progress|report-records|time-changes)$/.test(
         url,
       )

@@ -324,6 +324,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/monitors/{id}',
       'GET /v1/monitors/{id}/availability',
       'GET /v1/monitors/preview',
+      'GET /v1/monitors/private-addresses',
+      'GET /v1/monitors/{id}/same-login',
       'GET /v1/monitors/{id}/history',
       'GET /v1/monitors/{id}/legs',
       'GET /v1/monitors/{id}/failure-periods',

@@ -1,20 +1,15 @@
 /** A corrected login or server is tested at once, and one password is corrected once. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { firstSlotFrom } from '../../../common/timetable.ts'
-import {
-  type Ask,
-  type Json,
-  secretKeysOf,
-  startTestApi,
-  type TestApi,
-} from '../../support/coordinator/api.ts'
+import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
+import { testKeys } from '../../support/coordinator/settings.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
-const secretKeys = secretKeysOf('the key of the repairs')
 let api: TestApi
 beforeAll(async () => {
-  api = await startTestApi({ secretKeys })
+  api = await startTestApi()
 })
 afterAll(() => api?.stop())
 
@@ -115,7 +110,7 @@ describe('a password in several monitors', () => {
       select s.* from monitors m join secrets s
         on s.id::text = coalesce(m.target#>>'{auth,secret}', m.target#>>'{mailbox,auth,secret}')
       where m.id = any(${ids}::uuid[]) order by m.id`
-    return rows.map(secretKeys().decrypt)
+    return rows.map(testKeys().decrypt)
   }
 
   test('is listed, and corrected in all of them by one request', async () => {

@@ -14,7 +14,8 @@ export const hostsOf = (target: unknown): string[] =>
 
 /** The name with each former host replaced by its successor, unless another server of the target keeps it. */
 export function nameAfter(name: string, before: unknown, after: unknown): string {
-  const [old, present] = [hostsOf(before), hostsOf(after)]
+  const old = hostsOf(before)
+  const present = hostsOf(after)
   return name.replace(/[\p{L}\d-]+(?:\.[\p{L}\d-]+)*/gu, (word) => {
     const host = word.toLowerCase()
     return (!present.includes(host) && present[old.indexOf(host)]) || word

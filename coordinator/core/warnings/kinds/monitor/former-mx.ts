@@ -1,4 +1,4 @@
-/** The monitor's fixed host was one of its domain's MX hosts, and can stay green while the mail goes elsewhere. */
+/** The monitor's fixed host is an MX no longer, so it can stay green while the mail goes elsewhere. */
 import { hourMs } from '../../../../../common/durations.ts'
 import type { LeftMx } from '../../evidence.ts'
 import type { Kind } from '../../kind.ts'
