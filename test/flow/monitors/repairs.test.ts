@@ -29,7 +29,7 @@ describe('a saved change', () => {
       while (await assignNext(monitor.context));
     }
     const answer = async (region: string, outcome: 'ok' | 'auth') =>
-      monitor.report(region, [{ outcome, agoS: 0, tookS: 0, ...(await monitor.job(region)) }])
+      monitor.report(region, [{ outcome, agoS: -60, tookS: 0, ...(await monitor.job(region)) }])
     return { monitor, get, save, answer }
   }
 
@@ -44,6 +44,17 @@ describe('a saved change', () => {
     await answer('us', 'ok')
     expect(await get()).toMatchObject({ awaits_test: false })
     expect((await get('/results')).data.map(({ generation }: Json) => generation)).toEqual([2, 2, 1])
+  })
+
+  test('of the password leaves an incident open, until those tests end it', async () => {
+    const { monitor, get, save, answer } = await watched()
+    const incident_id = await monitor.goDown()
+    await save({ target: { ...imap, auth: login('right') } })
+    await monitor.evaluate()
+    expect(await get()).toMatchObject({ decision: 'down', incident_id, awaits_test: true })
+    for (const region of ['eu', 'us']) await answer(region, 'ok')
+    await monitor.evaluate()
+    expect(await get()).toMatchObject({ decision: 'up', incident_id: null })
   })
 
   test('that fails again is awaited no longer', async () => {

@@ -70,7 +70,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
 function SummaryTab({ monitor }: { monitor: Monitor }) {
   const { incidents } = useIncidents(monitor)
   const open = incidents.find((incident) => incident.resolved_at === null)
-  const isAwaiting = monitor.awaits_test || (monitor.decision === 'pending' && !monitor.pause)
+  const isAwaiting = monitor.awaits_test || (monitor.decision === 'pending' && !monitor.pause && !open)
   return (
     <>
       {isAwaiting ? <AwaitedTest monitor={monitor} open={open} /> : <Trouble monitor={monitor} open={open} />}
