@@ -24,7 +24,8 @@ export const MonitorWarning = Type.Object({
       '`search_unfinished`: a mailbox check cannot search all folders for its missing messages. ' +
       '`location_failing`: some locations have been failing for an hour ' +
       'while others pass. `failing_since_edit`: the monitor worked, but no test has passed since its ' +
-      'target was changed. `never_passed`: a new monitor is still pending after a day',
+      'target was changed. `never_passed`: a new monitor is still pending after a day. ' +
+      "`former_mx`: its fixed host has left the domain's MX records",
     'route_failing',
   ),
   urgency: field(
@@ -90,7 +91,8 @@ export const SettingWarning = Type.Object({
       'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. ' +
       "`sending_quota`: an outgoing monitor can use up a sending service's small plan. " +
       '`slowed`: a sending limit lengthens its interval. `slows_others`: saving it lengthens the intervals ' +
-      'of other monitors. `not_joined`: a location has not passed it. More may be added',
+      'of other monitors. `not_joined`: a location has not passed it. `same_login`: after a change of ' +
+      'its login, other monitors still have the previous one. More may be added',
     'mailbox_quota',
   ),
   text: field(

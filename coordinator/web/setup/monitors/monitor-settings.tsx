@@ -1,34 +1,28 @@
-import { setupOf } from '../../../../common/monitor-types/kinds.ts'
-import type { Setup } from '../../../../common/monitor-types/monitor-type.ts'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Monitor } from '../../api/resources.ts'
-import { apiUrl } from '../../api/routes.ts'
 import { monitorCosts, previewChange } from '../../costs/monitors.ts'
 import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
+import { Form, useForm } from '../../forms/form.tsx'
 import { IdentifierFields } from '../../forms/identifier-fields.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import type { Values } from '../../forms/values.ts'
 import { monitorHref, withQuery } from '../../links.ts'
-import { Confirm } from '../../parts/dialog.tsx'
 import { MonitorPlace } from '../../parts/monitor-place.tsx'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
+import { nameAfter } from './hosts.ts'
+import { DeleteMonitor } from './delete-monitor.tsx'
 import { MonitorPolicyFields } from './policy-fields.tsx'
+import { SameLogin } from './same-login.tsx'
 import { SpeedFields } from './speed-fields.tsx'
 import { withoutDerived, withSetFields } from './speeds.ts'
 import { TargetFields } from './target-fields.tsx'
 
-const leftBehind: Record<Setup, string> = {
-  responder: ' The responder stays on the mail server until you remove it.',
-  forward: ' The forwarding rule stays until you remove it.',
-  nothing: '',
-}
-
 export function MonitorSettings({ monitor }: { monitor: Monitor }) {
-  const { api, dispatch, reload, backHref, route } = useSession()
-  const { id, name, kind } = monitor
+  const { api, dispatch, route } = useSession()
+  const { id, name } = monitor
   const onSaved = (changed: Monitor) => {
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
     const tab = route.params.show === 'speed' ? 'alerts' : undefined
@@ -45,26 +39,8 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
       ? []
       : monitorCosts(await previewChange(api, { ...change, monitor_ids: [id] }))
   }
-  const remove = async () => {
-    await api.send('DELETE', apiUrl('/monitors/:id', { id }))
-    // Wait until this page is left, or it would request the deleted monitor again.
-    addEventListener('hashchange', () => dispatch({ type: 'deleted', id }), { once: true })
-    location.replace(backHref)
-    reload()
-  }
-  const deletion = (
-    <Confirm button="Delete" title={`Delete ${name}?`} act={remove}>
-      <p>
-        This stops all tests and deletes the monitor’s settings, password and charts.
-        {monitor.incident_id !== null &&
-          ' Its open incident is closed, and everyone who was alerted is told so.'}{' '}
-        Past incidents are kept.
-        {leftBehind[setupOf(kind)]}
-      </p>
-    </Confirm>
-  )
   return (
-    <Page title={`Edit ${name}`} about={<MonitorPlace monitor={monitor} />} tools={deletion}>
+    <Page title={`Edit ${name}`} about={<MonitorPlace monitor={monitor} />} tools={<DeleteMonitor monitor={monitor} />}>
       <div class="panel">
         <Form
           request="PATCH /monitors/:id"
@@ -87,8 +63,21 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   )
 }
 
+/** A name that has a host in it follows that host, until the user types another name. */
+function useNameOfHost(monitor: Monitor): void {
+  const { values, set } = useForm()
+  const [saved] = useState(monitor)
+  const proposed = nameAfter(saved.name, saved.target, values.target)
+  const last = useRef(proposed)
+  useEffect(() => {
+    if (values.name === last.current) set('name', proposed)
+    last.current = proposed
+  }, [proposed])
+}
+
 function Fields({ monitor }: { monitor: Monitor }) {
   const { kind, customer_id, alerts_team } = monitor
+  useNameOfHost(monitor)
   return (
     <>
       <Ask
@@ -96,6 +85,7 @@ function Fields({ monitor }: { monitor: Monitor }) {
         about="Another address, server, user or folder starts the monitor afresh, and closes its incident."
       >
         <TargetFields kind={kind} />
+        <SameLogin monitor={monitor} />
       </Ask>
       <MonitorPolicyFields customerId={customer_id} alertsTeam={alerts_team} />
       <SpeedFields kind={kind} customerId={customer_id} monitor={monitor} />

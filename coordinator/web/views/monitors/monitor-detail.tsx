@@ -1,9 +1,10 @@
 import { minuteMs } from '../../../../common/durations.ts'
 import { labelsOf } from '../../../core/access/identifiers.ts'
-import type { Monitor } from '../../api/resources.ts'
+import type { Incident, Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
+import { lazy } from '../../parts/lazy.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, MarkNotice, StateShape } from '../../parts/mark.tsx'
 import { MonitorPlace } from '../../parts/monitor-place.tsx'
@@ -43,6 +44,8 @@ import { ResultsTable } from './results-table.tsx'
 import { SendingAddressesPanel } from './sending-addresses.tsx'
 import { TimeChanges } from './time-changes.tsx'
 
+const AwaitedTest = lazy('the test', async () => (await import('./awaited-test.tsx')).AwaitedTest)
+
 const tabs = [
   { id: '', title: 'Summary', View: SummaryTab },
   { id: 'tests', title: 'Tests', View: TestsTab },
@@ -67,12 +70,10 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
 function SummaryTab({ monitor }: { monitor: Monitor }) {
   const { incidents } = useIncidents(monitor)
   const open = incidents.find((incident) => incident.resolved_at === null)
-  const isConfirming = showsConfirmation(monitor)
+  const isAwaiting = monitor.awaits_test || (monitor.decision === 'pending' && !monitor.pause && !open)
   return (
     <>
-      {open !== undefined && <IncidentCard incident={open} hasPath />}
-      {isConfirming && <ConfirmationPanel key={monitor.id} monitor={monitor} />}
-      {open === undefined && !isConfirming && <OverdueNotice monitors={[monitor]} />}
+      {isAwaiting ? <AwaitedTest monitor={monitor} open={open} /> : <Trouble monitor={monitor} open={open} />}
       {monitor.kind === 'forward' && monitor.decision === 'pending' && !monitor.pause && (
         <ForwardPanel monitor={monitor} title="Set up the forward" />
       )}
@@ -83,6 +84,17 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
       <MonitorWarnings monitor={monitor} />
       <MonitorFigures monitor={monitor} />
       <MonitorChart monitor={monitor} incidents={incidents} />
+    </>
+  )
+}
+
+function Trouble({ monitor, open }: { monitor: Monitor; open: Incident | undefined }) {
+  const isConfirming = showsConfirmation(monitor)
+  return (
+    <>
+      {open !== undefined && <IncidentCard incident={open} hasPath />}
+      {isConfirming && <ConfirmationPanel key={monitor.id} monitor={monitor} />}
+      {open === undefined && !isConfirming && <OverdueNotice monitors={[monitor]} />}
     </>
   )
 }
