@@ -15,7 +15,7 @@ import type { HostsOptions } from './smtp/try-hosts.ts'
 import type { AccountCertificate } from './wire/results.ts'
 
 export type WatchedServer = MailServer & {
-  protocol: 'imap' | 'smtp'
+  protocol: 'imap' | 'smtp' | 'https'
   legacy_tls?: boolean | undefined
   resolver: MailResolver
   admit?: HostsOptions['admit']
@@ -83,7 +83,11 @@ async function readCertificate(server: WatchedServer, runtime: Runtime, signal: 
       return await dialogue.talk.run(() => dialogue.open().then(() => dialogue.talk.report))
     }
     const session = new ImapSession({ ...options, ...turn }, undefined)
-    return await session.talk.run(() => session.open(server.tls, false).then(() => session.talk.report))
+    const { talk } = session
+    // A web server gets no request: the handshake is enough.
+    const open = () =>
+      protocol === 'imap' ? session.open(server.tls, false) : talk.connect().then(() => talk.secure(false))
+    return await talk.run(() => open().then(() => talk.report))
   })
   if (report.tls?.certificate === undefined) return undefined
   // Without the account's CA, the reason why it is not trusted would be wrong.

@@ -298,8 +298,12 @@ export class InstallationSettings implements LiveSettings {
     return allowed.length === 0 ? network : { ...network, targets: createAddressPolicy(allowed) }
   }
 
+  get gatewaySettings(): readonly GatewaySettings[] {
+    return this.environment.sms_gateways ?? this.#stored.sms_gateways
+  }
+
   #createGateways(): readonly Gateway[] {
-    const settings = this.environment.sms_gateways ?? this.#stored.sms_gateways
+    const settings = this.gatewaySettings
     const used = settings.length > 0 ? settings : defaultGateways
     return this.#options.createGateways(used, (text) => this.#fingerprint(text))
   }

@@ -100,7 +100,7 @@ export type MissingResults = { monitors: number }
 
 /** A server of one of Mailscout's own accounts, other than a probe's. */
 export type OwnCertificate = AccountCertificate & { account: OwnAccount }
-export type OwnAccount = 'alerts' | 'forwards' | 'reports'
+export type OwnAccount = 'alerts' | 'forwards' | 'reports' | 'gateway' | 'push'
 
 /** What the probes' faults mean for the monitors. */
 export type FleetImpact = {

@@ -80,3 +80,17 @@ test('the coordinator reads that of the account for alert e-mails, a minute afte
   await watch.stop()
   expect(watch.seen()).toMatchObject([{ certificate: { subject: 'alerts.example' } }])
 })
+
+test('that of an SMS gateway with its own URL is read without a request', async () => {
+  await using server = await scriptServer([{ tls: presenting('kannel.example') }])
+  const runtime = new FakeRuntime()
+  const urls = [`https://127.0.0.1:${server.port}`, 'http://127.0.0.1:13013']
+  const gatewaySettings = urls.map((url, index) => ({ kind: 'kannel' as const, name: `own-${index}`, url }))
+  const watch = watchAccountCertificates(testSettings({ gatewaySettings }), runtime)
+  runtime.advance(minuteMs)
+  await expect
+    .poll(watch.seen)
+    .toMatchObject([{ account: 'gateway', certificate: { subject: 'kannel.example' } }])
+  await watch.stop()
+  expect(server.received).toEqual([])
+})

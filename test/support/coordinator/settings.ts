@@ -8,7 +8,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import type { Reference } from '../../../common/wire/assignment.ts'
 import type { SmtpAccount } from '../../../coordinator/channels/email/account.ts'
 import { directNetwork, type Network } from '../../../coordinator/channels/http/network.ts'
-import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
+import { createGateways, type GatewaySettings } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
@@ -18,6 +18,7 @@ import type { ClaimedNotification } from '../../../coordinator/store/notificatio
 type Given = {
   /** Null means the stored gateways. */
   gateways?: readonly Gateway[] | null
+  gatewaySettings?: GatewaySettings[] | null
   operatorPhone?: string | null
   /** Null means the stored references. */
   references?: Reference[] | null
@@ -33,6 +34,7 @@ export const testKeys: ReadSecretKeys = secretKeysFrom(
 
 export function testSettings({
   gateways = [{ name: 'kannel', kind: 'http', send: async () => ({}) }],
+  gatewaySettings = null,
   operatorPhone = null,
   references = [{ address: 'scout@reference.example' }],
   network = directNetwork,
@@ -41,7 +43,7 @@ export function testSettings({
 }: Given = {}): InstallationSettings {
   return new InstallationSettings({
     environment: {
-      sms_gateways: null,
+      sms_gateways: gatewaySettings,
       references,
       smtp,
       operator_phone: operatorPhone,

@@ -12,8 +12,8 @@ import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import { nameAfter } from './hosts.ts'
 import { DeleteMonitor } from './delete-monitor.tsx'
+import { nameAfter } from './hosts.ts'
 import { MonitorPolicyFields } from './policy-fields.tsx'
 import { SameLogin } from './same-login.tsx'
 import { SpeedFields } from './speed-fields.tsx'
@@ -40,7 +40,11 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
       : monitorCosts(await previewChange(api, { ...change, monitor_ids: [id] }))
   }
   return (
-    <Page title={`Edit ${name}`} about={<MonitorPlace monitor={monitor} />} tools={<DeleteMonitor monitor={monitor} />}>
+    <Page
+      title={`Edit ${name}`}
+      about={<MonitorPlace monitor={monitor} />}
+      tools={<DeleteMonitor monitor={monitor} />}
+    >
       <div class="panel">
         <Form
           request="PATCH /monitors/:id"

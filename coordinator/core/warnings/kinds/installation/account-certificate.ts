@@ -11,7 +11,11 @@ const accountNames: Record<OwnAccount, string> = {
   alerts: 'the account for alert e-mails',
   forwards: 'the forward mailbox',
   reports: 'the DMARC mailbox',
+  gateway: 'an SMS gateway',
+  push: 'push messages to the operator',
 }
+/** The other accounts are in constant use, so their own faults report an expired certificate. */
+const idleUsers = [accountNames.alerts, accountNames.gateway, accountNames.push]
 const namedMax = 4
 
 function usesIn({ account_certificates = [], probes }: InstallationEvidence) {
@@ -29,7 +33,7 @@ function usesIn({ account_certificates = [], probes }: InstallationEvidence) {
 
 export const accountCertificate: OwnKind<FaultFacts & { presented_by: string[] }, InstallationEvidence> = {
   title: "Account's certificate expires",
-  advice: 'Renew it, or ask whoever runs that server. Once it has expired, Mailscout cannot log in there.',
+  advice: 'Renew it, or ask whoever runs that server. Once it has expired, Mailscout cannot use that server.',
   observe(evidence, open = []) {
     const { now_ms } = evidence
     const expiring = usesIn(evidence).flatMap(({ certificate, ...use }) =>
@@ -41,8 +45,7 @@ export const accountCertificate: OwnKind<FaultFacts & { presented_by: string[] }
       const { host, valid_until } = uses[0] ?? { host: '', valid_until: 0 }
       const users = [...new Set(uses.map(({ user }) => user))]
       const hasExpired = valid_until <= now_ms
-      // The other accounts are in constant use, so their own faults report an expired one.
-      const isNews = !hasExpired || users.includes(accountNames.alerts)
+      const isNews = !hasExpired || users.some((user) => idleUsers.includes(user))
       if (!isNews && !open.some((facts) => facts.key === key)) return []
       const end = `It ${hasExpired ? 'expired' : 'expires'} on ${calendarDay(valid_until)}`
       const more = users.length > namedMax ? ` and ${several(users.length - namedMax, 'other')}` : ''
