@@ -174,8 +174,10 @@ function showRow({ outcome, domain, ...row }: Stored['rows'][number]): Import['r
   const { created, existing, left_out, error, details = [], warnings = [], mail_system = null } = outcome
   return {
     ...row,
+    customer_id: outcome.customer_id ?? null,
     created,
     existing,
+    given_policy: outcome.given_policy ?? [],
     left_out,
     error,
     warnings,

@@ -92,6 +92,7 @@ export type ImportLayout = Static<typeof ImportLayout>
 const Row = Type.Object({
   number: field(Int, 'Its number in the spreadsheet, counting the header and empty rows', 2),
   customer: field(Text, 'The customer that it names', 'Acme'),
+  customer_id: field(orNull(Id), 'The id of that customer; null until the row is imported', null),
   subject: field(Text, 'The domain, address or host that it names', 'acme.example'),
   mail_system: field(
     orNull(Text),
@@ -124,6 +125,7 @@ const Row = Type.Object({
     { description: 'The settings of what it creates' },
   ),
   existing: sentences('What it names that exists already, or that an earlier row creates'),
+  given_policy: sentences('The existing monitors without an escalation policy that get that of its contact'),
   duplicate_of: field(orNull(Int), 'The earlier row that it repeats; otherwise null', null),
   warnings: sentences('What to check, such as a phone number that cannot be used'),
   notes: sentences('How its new monitors could alert sooner or more surely'),
@@ -149,7 +151,7 @@ export const Import = Type.Object({
   obstacles: Type.Array(
     Type.Object({
       code: field(oneOf(...obstacleCodes), 'The cause. More may be added', 'no_mail_account'),
-      monitors: field(Int, 'How many of the new monitors it affects', 60),
+      monitors: field(Int, 'How many of its monitors it affects', 60),
       text: field(Text, 'The problem and what to do about it', 'No probe can send test messages, so …'),
     }),
     { description: 'What would keep the new monitors from being tested, or from alerting', examples: [[]] },

@@ -56,6 +56,8 @@ export function obstaclesOf(outcomes: readonly RowOutcome[], abilities: Abilitie
           ],
     ),
   )
+  const unalerted = new Set(outcomes.flatMap(({ unalerted_ids = [] }) => unalerted_ids))
+  causes.push(...Array.from(unalerted, () => 'no_alerts'))
   return obstacleCodes.flatMap((code) => {
     const monitors = causes.filter((cause) => cause === code).length
     return monitors === 0

@@ -72,6 +72,11 @@ export type RowOutcome = {
   mail_system?: string
   /** Neither the row nor the service level has a policy for its new monitors. */
   alerts_nobody?: boolean
+  /** Its existing monitors that alert nobody, and get no policy from it. */
+  unalerted_ids?: string[]
+  /** The names of its existing monitors that had no policy, and get its own. */
+  given_policy?: string[]
+  customer_id?: string | null
   warnings?: string[]
 }
 

@@ -1,4 +1,4 @@
-/** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
+/** What a row adds to the stored configuration. An import never replaces or deletes anything. Pure. */
 
 import type { MonitorTarget } from '../../../../common/wire/assignment.ts'
 import { completeTarget } from '../../../contract/monitors/complete-target.ts'
@@ -6,6 +6,7 @@ import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Country } from '../../../core/notifications/sms/phone-numbers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { targetKey } from '../../../manage/monitors/target-identity.ts'
+import type { ServiceLevel } from '../../../store/access/service-levels.ts'
 import {
   type Desired,
   type Entry,
@@ -15,6 +16,7 @@ import {
   nouns,
   type Stored,
 } from '../../configuration/core/entries.ts'
+import { asEntry, type SavedMonitor } from '../../configuration/manage/compare.ts'
 import { contactExists } from '../core/duplicates.ts'
 import { nameLengthMax, shortened } from '../core/monitor-names.ts'
 import { withDeliveryTest } from '../core/row-monitors.ts'
@@ -50,6 +52,7 @@ export function desiredOf(
   contact: RowContact | undefined
   mail_system: string
   alerts_nobody: boolean
+  unalerted_ids: string[]
   /** Of its customer and contact, if they exist already. */
   knownIds: string[]
 } {
@@ -90,12 +93,15 @@ export function desiredOf(
   const onlyPolicy = owned('escalation_policies').length === 1 ? owned('escalation_policies')[0] : undefined
   const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
   const added: Entry[] = []
+  const found: Stored[] = []
   const newSystems = unlessStored('mail_systems', entry('domain', { name: mail_system }))
   for (const monitor of monitors) {
     const key = monitorKey(monitor)
     const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
-    if (same !== undefined) existing.push(label('monitors', same.name))
-    else {
+    if (same !== undefined) {
+      existing.push(label('monitors', same.name))
+      found.push(...owned('monitors').filter((one) => one.fields === same && !found.includes(one)))
+    } else {
       const named = { ...monitor, ...(preset && { preset }), name: freeName(monitor.name, taken) }
       taken.push(named)
       const references = {
@@ -108,13 +114,21 @@ export function desiredOf(
   const left_out = customerSettings
     .filter((name) => known && customer[name] && nameKey(customer[name]) !== nameKey(`${known.fields[name]}`))
     .map((name) => `The customer exists, so its ${name.replace('_', ' ')} is not changed.`)
-  if (policy && added.length < monitors.length && alerting?.escalation_policies.length)
-    left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
+  const withoutPolicy = found.filter(({ fields }) => fields.escalation_policy_id === null)
+  const givenPolicy = (policy ? withoutPolicy : []).map(({ id, name, fields }, index) => ({
+    id,
+    ...entry(`monitors.${added.length + index}`, {
+      ...asEntry(fields as SavedMonitor, level?.fields as ServiceLevel),
+      name,
+      escalation_policy_id: policy?.name,
+    }),
+  }))
+  if (contact) warnings.push(...keptPolicies(found, owned('escalation_policies'), contact))
   const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
   const mail_systems = added.length === 0 ? [] : newSystems
-  const lists = { ...alerting, mail_systems, monitors: added }
+  const lists = { ...alerting, mail_systems, monitors: [...added, ...givenPolicy] }
   const desired = { customers: [{ ...entry('customer', own), lists }] }
-  const alerts_nobody = !policy && !onlyPolicy && !level?.fields.team_policy_id
+  const addsNobody = !policy && !level?.fields.team_policy_id
   return {
     knownIds: [known, knownContact].flatMap((one) => one?.id ?? []),
     desired,
@@ -123,8 +137,26 @@ export function desiredOf(
     warnings,
     contact,
     mail_system,
-    alerts_nobody,
+    alerts_nobody: addsNobody && !onlyPolicy,
+    unalerted_ids: withoutPolicy.flatMap(({ id, fields }) =>
+      addsNobody && !fields.team_policy_id ? id : [],
+    ),
   }
+}
+
+/** Somebody may have chosen a monitor's policy, so the row's does not replace it. */
+function keptPolicies(
+  monitors: readonly Stored[],
+  policies: readonly Stored[],
+  contact: RowContact,
+): string[] {
+  const wanted = policyName(contact)
+  return monitors.flatMap(({ name, fields }) => {
+    const kept = policies.find(({ id }) => id === fields.escalation_policy_id)
+    return kept === undefined || nameKey(kept.name) === nameKey(wanted)
+      ? []
+      : `The monitor "${name}" keeps the policy "${kept.name}", and does not get "${wanted}".`
+  })
 }
 
 /** By target, not by name, so that a monitor is recognized after it was renamed or given a login. */

@@ -166,14 +166,18 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
     const tx: Tx = { ...context, sql, keepsOperatorContact: true }
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
-    const { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody, knownIds } =
-      desiredOf(row.request, row, snapshot.stored)
+    const { desired, existing, left_out, warnings, contact, knownIds, ...facts } = desiredOf(
+      row.request,
+      row,
+      snapshot.stored,
+    )
     const {
-      steps,
+      steps: planned,
       monitorIds: monitor_ids,
       createdIds,
       finish,
     } = await applyConfig(tx, row.actor, desired, snapshot)
+    const steps = planned.filter(({ action }) => action === 'create')
     const coverage = await coverageOfSaved(tx, monitor_ids)
     await finish()
     const outcome = {
@@ -181,14 +185,18 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       existing,
       left_out: [...left_out, ...(row.request.left_out ?? [])],
       error: null,
-      mail_system,
-      alerts_nobody,
+      ...facts,
+      given_policy: planned.flatMap(({ action, list, name }) =>
+        action === 'change' && list === 'monitors' ? name : [],
+      ),
       details: steps.map((step) => describeStep(step, contact, coverage)),
       warnings: [...(row.request.warnings ?? []), ...warnings],
     }
     const named = steps.filter(({ list }) => list === 'customers' || list === 'contacts')
     const about_ids = [...knownIds, ...named.flatMap(({ id }) => createdIds.get(id) ?? [])]
-    await advanceRow(sql, row, { state: 'imported', outcome, about_ids })
+    // The ids of a preview are rolled back, so only the imported row has this one.
+    const customer_id = about_ids[0] ?? null
+    await advanceRow(sql, row, { state: 'imported', outcome: { ...outcome, customer_id }, about_ids })
     return outcome
   }
   try {

@@ -52,6 +52,7 @@ function Summary({ shown, path, reload }: { shown: Import; path: Url<'/imports/:
   const { state, rows, ignored_columns, ignored_sheets } = shown
   const duplicates = rows.filter(({ duplicate_of }) => duplicate_of !== null).length
   const warned = rows.filter(({ warnings }) => warnings.length > 0).length
+  const attached = rows.flatMap(({ given_policy }) => given_policy).length
   const count = (...states: Row['state'][]) => rows.filter((row) => states.includes(row.state)).length
   const [starting, start] = useAction(async () => {
     await api.post(apiUrl('/imports/:id/start', { id: shown.id }))
@@ -81,6 +82,12 @@ function Summary({ shown, path, reload }: { shown: Import; path: Url<'/imports/:
         <p>
           {several(count('failed'), 'row')} cannot be imported. You can correct the table and import all of it
           again: nothing is created twice.
+        </p>
+      )}
+      {attached > 0 && (
+        <p>
+          {several(attached, 'existing monitor')} without a policy {state === 'done' ? 'got' : 'will get'} the
+          row’s contact.
         </p>
       )}
       {warned > 0 && <p>Check the warnings in {several(warned, 'row')}.</p>}

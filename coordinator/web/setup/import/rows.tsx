@@ -69,14 +69,14 @@ function Monitors({ state, details, duplicate_of }: Row) {
   )
 }
 
-function Recommendation({ state, subject, stack, recommended_test }: Row) {
+function Recommendation({ state, customer_id, subject, stack, recommended_test }: Row) {
   if (recommended_test === null) return <p class="quiet">Needs a domain</p>
   return (
     <div>
       <p>{recommended_test === 'forward' ? 'Forward' : 'Responder'}</p>
       {stack !== null && <p class="quiet small">{stackTitles[stack]}</p>}
       {state === 'imported' && (
-        <a class="small" href={withQuery('#/monitors/new', { subject })}>
+        <a class="small" href={withQuery('#/monitors/new', { customer: customer_id ?? undefined, subject })}>
           Add a test
         </a>
       )}
@@ -84,7 +84,7 @@ function Recommendation({ state, subject, stack, recommended_test }: Row) {
   )
 }
 
-function Notes({ details, existing, warnings, notes, left_out, error }: Row) {
+function Notes({ details, existing, given_policy, warnings, notes, left_out, error }: Row) {
   const contact = details.find(({ type }) => type === 'contact')
   const lines = [
     ...details.map(({ label, settings }) => `New ${label}${settings && `: ${settings}`}`),
@@ -104,6 +104,9 @@ function Notes({ details, existing, warnings, notes, left_out, error }: Row) {
         <p>
           {contact.name} <span class="quiet">{contact.settings}</span>
         </p>
+      )}
+      {given_policy.length > 0 && (
+        <p>Existing monitors that get this row’s contact: {given_policy.join(', ')}</p>
       )}
       {lines.length > 0 && (
         <details class="quiet small">

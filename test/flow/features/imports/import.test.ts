@@ -232,7 +232,9 @@ Zwei,mx2.other.example,Bo,c@else.example,,`)
   expect(rows[1]).toMatchObject({ state: 'ready', warnings: [expect.stringContaining('+4915112345678?')] })
   expect(rows[2].warnings).toEqual([expect.stringContaining('c@else.example')])
   await api.operator('POST', `/v1/imports/${id}/start`)
-  expect((await settled(id)).rows).toEqual(rows.map((row: Json) => ({ ...row, state: 'imported' })))
+  expect((await settled(id)).rows).toEqual(
+    rows.map((row: Json) => ({ ...row, state: 'imported', customer_id: expect.any(String) })),
+  )
 })
 
 test('the preview marks duplicates, and lists everything once, as the import then creates it', async () => {
@@ -254,7 +256,9 @@ test('the preview marks duplicates, and lists everything once, as the import the
     { duplicate_of: null, warnings: ['Row 2 has the same domain for D2.'] },
   ])
   await api.operator('POST', `/v1/imports/${id}/start`)
-  expect((await settled(id)).rows).toEqual(rows.map((row: Json) => ({ ...row, state: 'imported' })))
+  expect((await settled(id)).rows).toEqual(
+    rows.map((row: Json) => ({ ...row, state: 'imported', customer_id: expect.any(String) })),
+  )
 })
 
 test('a monitor that has another name is not created again', async () => {
@@ -392,4 +396,36 @@ test.each([
   expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
   expect(notes.join()).toContain('second time')
   expect(notes.join().includes('With the preset Quick')).toBe(advisesQuick)
+})
+
+test('monitors without a policy get the contact of a corrected row, and the others keep theirs', async () => {
+  const table = (phone: string) =>
+    `Customer,Host,Contact,Phone\n${['a', 'b', 'c'].map((host) => `Fix,${host}.fix.example,Cy,${phone}`).join('\n')}`
+  const unalerted = ({ obstacles }: Json) =>
+    obstacles.find(({ code }: Json) => code === 'no_alerts')?.monitors
+  const first = await imported(table('12345'))
+  expect([unalerted(first), unalerted(await imported(table('12345')))]).toEqual([3, 3])
+
+  const { id: customer_id } = (await list('customers')).find(({ name }) => name === 'Fix')
+  expect(first.rows[0].customer_id).toBe(customer_id)
+  const monitors = async () => (await list('monitors')).filter((one) => one.customer_id === customer_id)
+  const add = async (path: string, body: object) =>
+    (await api.operator('POST', `/v1/${path}`, { customer_id, name: 'Di', ...body })).body.id
+  const di = await add('contacts', { methods: [{ kind: 'email', address: 'di@else.example' }] })
+  const chosen = await add('escalation-policies', { steps: [{ after_s: 0, contact_ids: [di] }] })
+  await api.operator('PATCH', `/v1/monitors/${(await monitors())[0].id}`, { escalation_policy_id: chosen })
+  const before = await monitors()
+
+  const corrected = await imported(table('+61491570157'))
+  const { id: ofRow } = (await list('escalation-policies')).find(({ name }) => name === 'Alert Cy')
+  const after = await monitors()
+  expect(after.map(({ escalation_policy_id }) => escalation_policy_id)).toEqual([chosen, ofRow, ofRow])
+  const settings = ({ name, target, set_fields, period_s, mail_system_id }: Json) =>
+    JSON.stringify([name, target, set_fields, period_s, mail_system_id])
+  expect(after.map(settings)).toEqual(before.map(settings))
+  expect(unalerted(corrected)).toBeUndefined()
+  expect(corrected.rows[1]).toMatchObject({ created: [], given_policy: [after[1].name], warnings: [] })
+  const kept = [expect.stringContaining('keeps the policy "Di"')]
+  expect(corrected.rows[2].warnings).toEqual(kept)
+  expect((await imported(table('+61491570157'))).rows[2].warnings).toEqual(kept)
 })
