@@ -44,9 +44,28 @@ export function withoutMasks<E extends object>(
   if (unknown !== undefined)
     return {
       entry,
-      error: { field: unknown, message: 'contains a mask that matches nothing stored: enter it in full' },
+      error: { field: unknown, message: 'must be entered in full, because its hidden part cannot be kept' },
     }
   const [kept] = names
   if (kept === undefined || hostOf(entry) === hostOf(before)) return { entry, error: null }
   return { entry, error: { field: kept, message: 'must be entered again, because the host has changed' } }
+}
+
+/**
+ * The stored gateway whose secrets the masks in `gateway` stand for. A renamed one is known by its other
+ * settings, or else by being the only one of its kind whose name is gone from `typed`.
+ */
+export function storedGatewayOf<E extends Entry>(
+  gateway: Entry,
+  typed: readonly Entry[],
+  stored: readonly E[],
+) {
+  const nameOf = ({ name, kind }: Entry) => name ?? kind
+  const named = stored.find(({ name }) => name === nameOf(gateway))
+  if (named !== undefined) return named
+  const gone = stored.filter(
+    ({ kind, name }) => kind === gateway.kind && !typed.some((one) => nameOf(one) === name),
+  )
+  const alike = gone.filter((one) => isDeepStrictEqual(withMasks(one), { ...gateway, name: one.name }))
+  return [alike, gone].find(({ length }) => length === 1)?.[0]
 }

@@ -22,7 +22,7 @@ import type { SettingsChange, Smtp, Voice } from '../../contract/settings/settin
 import { accountKeys } from '../../core/notifications/accounts.ts'
 import { readPhone } from '../../core/notifications/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
-import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
+import { maskedUrl, storedGatewayOf, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
 import { readBootstrapUrl } from '../../settings/rdap.ts'
 import { readReturnDomains } from '../../settings/return-domains.ts'
@@ -253,11 +253,7 @@ function readSmsGateways(
   before: readonly GatewaySettings[],
 ): GatewaySettings[] {
   const whole = typed.map((gateway, index) =>
-    unmasked(
-      `sms_gateways.${index}`,
-      gateway,
-      before.find(({ name }) => name === (gateway.name ?? gateway.kind)),
-    ),
+    unmasked(`sms_gateways.${index}`, gateway, storedGatewayOf(gateway, typed, before)),
   )
   const { settings, errors } = readGateways(whole)
   // Only for a new sender, because a stored one must not block other changes.

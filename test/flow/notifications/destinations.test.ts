@@ -216,6 +216,22 @@ describe('the settings', () => {
     )
   })
 
+  test('keep the secret of a gateway that is renamed, also if another of its kind goes', async () => {
+    const twilio = (name: string) => ({
+      kind: 'twilio',
+      name,
+      account: `AC${name}`,
+      secret: `of ${name}`,
+      sender: '+61491570156',
+    })
+    const [, second] = (await set({ sms_gateways: [twilio('a'), twilio('b')] })).body.sms_gateways
+    expect((await set({ sms_gateways: [{ ...second, name: 'c' }] })).status).toBe(200)
+    expect((await set({ sms_gateways: [{ ...second, name: 'd', sender: 'Acme' }] })).status).toBe(200)
+    expect(settings.stored.sms_gateways).toMatchObject([{ name: 'd', secret: 'of b' }])
+    const moved = { ...second, name: 'e', url: 'https://else.example' }
+    expect(errorOf(await set({ sms_gateways: [moved] }))).toContain('secret must be entered again')
+  })
+
   test('are locked if the environment sets them, and inaccessible to customers', async () => {
     expect((await api.operator('GET', '/v1/settings')).body.locked.references).toBe('MAILSCOUT_REFERENCES')
     expect(await set({ references: [] })).toMatchObject({ status: 409 })
