@@ -15,6 +15,7 @@ export function showMaintenanceWindow(row: MaintenanceWindowRow): Static<typeof 
     customer_id,
     name,
     monitor_ids,
+    covers: row.covers,
     starts_at: isoOrNull(once?.starts_ms ?? null),
     ends_at: isoOrNull(once?.ends_ms ?? null),
     weekly: schedule.kind === 'weekly' ? schedule.weekly : null,

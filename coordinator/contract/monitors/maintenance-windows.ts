@@ -6,6 +6,7 @@ import {
   Etag,
   field,
   Id,
+  Int,
   MonitorId,
   Name,
   NewOwner,
@@ -77,6 +78,13 @@ export const MaintenanceWindow = Type.Object({
     description: "The monitors it covers; null for all of the customer's monitors, including new ones",
     examples: [null],
   }),
+  covers: Type.Array(
+    Type.Object({
+      group: field(Text, 'Their domain or mail system', 'acme.example'),
+      monitors: field(Int, 'How many they are', 3),
+    }),
+    { description: 'The monitors of `monitor_ids` that still exist, by their `group`', examples: [[]] },
+  ),
   starts_at: field(orNull(starts_at), 'When the window starts; null for a weekly window'),
   ends_at: field(orNull(ends_at), 'When the window ends; null for a weekly window'),
   weekly: Type.Union([Weekly, Type.Null()], {

@@ -9,6 +9,7 @@ import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
+import { groupName } from './monitor-columns.ts'
 
 export type MaintenanceWindowSettings = Pick<Tables['maintenance_windows'], 'name'> &
   Narrowed<Tables['maintenance_windows'], { schedule: Schedule }> & {
@@ -18,6 +19,8 @@ export type MaintenanceWindowSettings = Pick<Tables['maintenance_windows'], 'nam
 
 export type MaintenanceWindowRow = MaintenanceWindowSettings &
   Pick<Tables['maintenance_windows'], 'id' | 'customer_id' | 'created_at' | 'server_window_id'> & {
+    /** Those of `monitor_ids` that still exist. */
+    covers: { group: string; monitors: number }[]
     valid_from_ms: number
     valid_until_ms: null
     /** The database's clock when the row was read. */
@@ -30,7 +33,12 @@ const versionColumns = (sql: Sql) =>
 
 const columns = (sql: Sql) => sql`
   customer_id, name, monitor_ids, created_at, server_window_id, ${versionColumns(sql)},
-  clock_timestamp() as now_ms`
+  clock_timestamp() as now_ms,
+  (select coalesce(jsonb_agg(counted order by "group"), '[]') from (
+    select ${groupName(sql)} as "group", count(*) as monitors from monitors m
+    where m.customer_id = maintenance_windows.customer_id and m.id = any(maintenance_windows.monitor_ids)
+      and m.deleted_at is null
+    group by 1) counted) as covers`
 
 /**
  * `monitorId`: only windows that cover this monitor. The list of all customers leaves out their parts of

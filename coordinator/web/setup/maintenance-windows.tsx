@@ -1,5 +1,4 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
@@ -12,7 +11,7 @@ import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { monitorOption } from '../text/kinds.ts'
-import { comingHour, dayNames, nextText, scheduleText } from '../text/maintenance.ts'
+import { comingHour, coveredText, dayNames, nextText, scheduleText } from '../text/maintenance.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 import { MaintenanceTimes } from './maintenance-times.tsx'
 
@@ -29,10 +28,8 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
     is_for_some && !monitor_ids ? [{ field: 'monitor_ids', message: 'must not be empty' }] : [],
   // The form's own value is no setting.
   prepare: async ({ is_for_some: _, ...body }) => body,
-  Summary({ item }) {
-    const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
-    return `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${monitors}`
-  },
+  Summary: ({ item }) =>
+    `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${coveredText(item)}`,
   fixed: { is: ({ by_operator }) => by_operator, Notice: OfOperator },
   DeleteWarning: () => (
     <p>
@@ -58,12 +55,12 @@ function OfOperator() {
 
 const monitorsMax = 500
 
-function Fields({ customerId }: FieldsProps) {
+function Fields({ customerId, isNew }: FieldsProps) {
   const whose = useSession().hasOneCustomer ? '' : 'of this customer’s '
   const { values, set, drop } = useForm()
   const now = useNow()
   const monitors = useAll('/monitors', customerId, monitorsMax)
-  const [isForAll, setForAll] = useState(values.monitor_ids === undefined)
+  const [isForAll, setForAll] = useState(!isNew && values.monitor_ids === undefined)
   const chooseAll = (isOn: boolean) => {
     setForAll(isOn)
     set('monitor_ids', undefined)

@@ -1,4 +1,6 @@
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
 import { dayStart, fromShown, moment, seconds, shownDate, timeOf, zonedTime } from './time.ts'
 import type { Mark } from './verdicts.ts'
@@ -44,6 +46,18 @@ export function scheduleText({ weekly, starts_at, ends_at }: MaintenanceWindow):
   const chosen = days.filter((day) => weekly.days.includes(day)).map((day) => dayNames[day])
   const which = chosen.length === 7 ? 'day' : joined(chosen)
   return `Every ${which} at ${weekly.start_time} for ${seconds(weekly.duration_s)}, ${weekly.time_zone}`
+}
+
+const groupsNamed = 3
+
+/** `3 monitors of acme.example and bolt.example`. */
+export function coveredText({ monitor_ids, covers }: MaintenanceWindow): string {
+  if (monitor_ids === null) return 'all monitors'
+  if (covers.length === 0) return 'its monitors have been deleted'
+  const count = covers.reduce((sum, { monitors }) => sum + monitors, 0)
+  const names = covers.slice(0, groupsNamed).map(({ group }) => inUnicode(group))
+  const more = covers.length > groupsNamed ? [`${covers.length - groupsNamed} more`] : []
+  return `${several(count, 'monitor')} of ${joined([...names, ...more])}`
 }
 
 const joined = (names: string[]): string =>

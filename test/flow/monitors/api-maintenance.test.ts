@@ -89,6 +89,16 @@ describe('a window', () => {
     expect((await shownMonitor()).maintenance).toBeNull()
   })
 
+  test('names the domains of its monitors, and counts none that is deleted', async () => {
+    const gone = await addMonitor('gone')
+    const body = { name: 'Disks', weekly, monitor_ids: [monitor.id, gone.id] }
+    const url = `/v1/maintenance-windows/${(await ask('POST', '/v1/maintenance-windows', body)).body.id}`
+    await ask('DELETE', `/v1/monitors/${gone.id}`)
+    const { covers } = (await ask('GET', url)).body
+    await ask('DELETE', url)
+    expect(covers).toEqual([{ group: 'acme.example', monitors: 1 }])
+  })
+
   test('has no end if other windows follow it without a gap all week', async () => {
     const half = {
       days: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'],

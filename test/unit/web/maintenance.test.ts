@@ -10,7 +10,12 @@ import { monitorsInOrder } from '../../../coordinator/web/state/select.ts'
 import { availabilityText } from '../../../coordinator/web/text/availability.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
 import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
-import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
+import {
+  coveredText,
+  maintenanceMark,
+  nextText,
+  scheduleText,
+} from '../../../coordinator/web/text/maintenance.ts'
 import { timeToAlertSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { at, countsOf, nightMs, sampleMonitor } from '../../support/browser/web-samples.ts'
 
@@ -114,6 +119,7 @@ describe('a window', () => {
     active: false,
     name: 'Patches',
     monitor_ids: null,
+    covers: [],
     starts_at: null,
     ends_at: null,
     weekly: null,
@@ -137,6 +143,15 @@ describe('a window', () => {
     [{ weekly: { ...weekly, days: [...all] } }, 'Every day at 22:00 for 2 h 30 min, Europe/Berlin'],
     [{ starts_at: at(0), ends_at: at(-7200) }, 'Once, for 2 h'],
   ])('%# says: %s', (given, text) => expect(scheduleText(window(given))).toBe(text))
+
+  it.each([
+    [[], 'its monitors have been deleted'],
+    [['xn--zrich-kva.example'], '2 monitors of zürich.example'],
+    [['a', 'b', 'c', 'd', 'e'], '10 monitors of a, b, c and 2 more'],
+  ])('for %j covers: %s', (groups, text) => {
+    const covers = groups.map((group) => ({ group, monitors: 2 }))
+    expect(coveredText(window({ monitor_ids: ['m1'], covers }))).toBe(text)
+  })
 
   it.each<[MaintenanceWindow['next'], string | null]>([
     [null, null],

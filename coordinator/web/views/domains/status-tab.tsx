@@ -12,6 +12,7 @@ import { useSession } from '../../state/session.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentGroup } from '../incidents/incident-group.tsx'
 import { MonitorTable } from '../monitors/monitor-table.tsx'
+import { ComingMaintenance } from './coming-maintenance.tsx'
 import type { TabProps } from './subject.ts'
 
 /** The table shows every monitor that is down, so further cards would only push it out of sight. */
@@ -40,6 +41,7 @@ export function StatusTab({ of, list }: TabProps) {
     )
   return (
     <>
+      <ComingMaintenance customerId={of.customer_id} monitors={monitors} />
       <Panel title="Mail path">
         <MailPath monitors={monitors} />
       </Panel>
