@@ -1,5 +1,5 @@
 /** Importing a workbook whose columns need mapping. Set SCREENSHOTS to a folder to save the pages. */
-import { chmodSync } from 'node:fs'
+import { chmodSync, utimesSync, writeFileSync } from 'node:fs'
 import { writeXlsx } from 'hucre/xlsx'
 import { expect, onTestFinished, test } from 'vitest'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
@@ -42,6 +42,17 @@ test.skipIf(chromiumPath === undefined)('a workbook is mapped, previewed and imp
   await page.getByRole('navigation').first().waitFor()
   await page.goto(`${served.url}/#/import`)
 
+  const path = `${folder.path}/list.csv`
+  writeFileSync(path, 'Customer,Domain\nAcme,acme.example')
+  await page.getByLabel('Excel or CSV file').setInputFiles(path)
+  await page.getByLabel('Domain', { exact: true }).waitFor()
+  writeFileSync(path, 'Customer,Domain\nBolt,bolt.example\n')
+  utimesSync(path, 1, 1)
+  await page.getByRole('button', { name: 'Preview' }).click()
+  await see('Choose it again')
+  // A browser reports no change when the file that it holds is chosen again.
+  expect(await page.getByLabel('Excel or CSV file').inputValue()).toBe('')
+
   const buffer = Buffer.from(
     await writeXlsx({
       sheets: [
@@ -64,6 +75,9 @@ test.skipIf(chromiumPath === undefined)('a workbook is mapped, previewed and imp
   await look('import-preview')
   await page.getByRole('button', { name: 'Import 3 rows' }).click()
   await see('Created 2 customers and 6 monitors')
+  expect(await page.getByRole('link', { name: 'Add a test' }).first().getAttribute('href')).toMatch(
+    /customer=/,
+  )
   await page.getByRole('link', { name: 'Show monitors' }).click()
   await page.getByRole('link', { name: 'bolt.example', exact: true }).waitFor()
   await look('import-overview')

@@ -3,6 +3,7 @@
 import type { Static } from 'typebox'
 import type { Invitee, NewSession } from '../../contract/access/account.ts'
 import { dashboardHeader } from '../../core/access/dashboard-header.ts'
+import { bytesOf } from './files.ts'
 import { ApiError, readProblem } from './problem.ts'
 import type { Forms, List, SessionInfo } from './resources.ts'
 import type { Answer, Body, ItemOf, ListUrl, Method, UrlFor } from './routes.ts'
@@ -42,7 +43,7 @@ export type Api = {
   /** Like `send`, with a longer timeout for requests that wait for other servers. */
   sendSlow<M extends Method, U extends UrlFor<M>>(method: M, url: U, body: Body<M, U>): Promise<Answer<M, U>>
   /** Sends a file as the body. */
-  upload<U extends UrlFor<'POST'>>(url: U, file: Blob): Promise<Answer<'POST', U>>
+  upload<U extends UrlFor<'POST'>>(url: U, file: File): Promise<Answer<'POST', U>>
   entrance(): Promise<SessionInfo>
   signIn(key: string, keep: boolean): Promise<SessionInfo>
   signInWith(credentials: Credentials): Promise<SessionInfo>
@@ -135,8 +136,10 @@ export function createApi(options: ApiOptions): Api {
       send(method, path, body, key ? { 'idempotency-key': key } : {}),
     patch: (path, body, etag) => send('PATCH', path, body, { 'if-match': etag }),
     sendSlow: (method, path, body) => send(method, path, body, {}, slowAnswerMsMax),
-    upload: <T>(path: string, body: Blob) =>
-      json<T>(path, { method: 'POST', headers: fileHeaders, body }, slowAnswerMsMax).catch(askToRetry),
+    async upload<T>(path: string, file: File) {
+      const request = { method: 'POST', headers: fileHeaders, body: await bytesOf(file) }
+      return await json<T>(path, request, slowAnswerMsMax).catch(askToRetry)
+    },
     entrance: () => json('/session', {}),
     // Not in Authorization, which a proxy with its own login needs for itself.
     signIn: (key, keep) => openSession({ key, keep }),

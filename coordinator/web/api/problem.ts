@@ -1,5 +1,6 @@
 /** Turns an API error response (RFC 9457) into a sentence for the user. */
 import type { FieldError } from '../../core/text/field-errors.ts'
+import { fieldErrorSentence } from '../forms/labels.ts'
 
 export type Problem = {
   status: number
@@ -73,7 +74,11 @@ const byStatus: Record<number, string> = {
 export function problemSentence(problem: Problem): string {
   // The API's message is about ETags.
   if (problem.code === 'PRECONDITION_FAILED') return changedMeanwhile
-  // The coordinator's `detail` already includes these messages; another server's may not.
+  // The coordinator's `detail` only repeats these errors, with the API's names of the fields.
+  const ofFields = problem.errors.filter(({ field, code }) => field !== '' && code !== 'request_refused')
+  if (problem.code !== null && ofFields.length > 0)
+    return [...new Set(ofFields.map((error) => fieldErrorSentence(error)))].join(' ')
+  // Another server's `detail` may not include these messages.
   const fields = problem.errors
     .filter(({ message }) => problem.detail?.includes(message) !== true)
     .map(({ field, message }) => (field === '' ? message : `${field}: ${message}`))

@@ -7,8 +7,8 @@ import { type Option, Options, unlisted } from '../parts/select.tsx'
 import { Toggle } from '../parts/toggle.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../text/time.ts'
 import { useForm } from './form.tsx'
-import { choiceLabel, fieldErrorSentence, isDuration, labelOf } from './labels.ts'
-import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
+import { choiceLabel, exampleText, fieldErrorSentence, isDuration, labelOf } from './labels.ts'
+import { asn, count, dateAndTime, dateAndTimeIn, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
 /** `node` is the field's schema, for a field that the request's schema does not describe. */
@@ -62,7 +62,10 @@ type ChoiceProps = {
   onChoose?: (chosen: string) => void
 }
 
-export function Field({ none, onChoose, ...props }: FieldProps & ChoiceProps) {
+/** The time zone in which a time is entered, instead of the one that the page shows. */
+type InZone = { zone?: string | undefined }
+
+export function Field({ none, onChoose, zone, ...props }: FieldProps & ChoiceProps & InZone) {
   const field = useField(props)
   const { id, label, node, options, value, set, attributes, note } = field
   const choose = (chosen: string) =>
@@ -71,7 +74,7 @@ export function Field({ none, onChoose, ...props }: FieldProps & ChoiceProps) {
     <div class="field">
       <label for={id}>{label}</label>
       {options === undefined ? (
-        <Input {...field} />
+        <Input {...field} zone={zone} />
       ) : (
         <select
           id={id}
@@ -86,15 +89,15 @@ export function Field({ none, onChoose, ...props }: FieldProps & ChoiceProps) {
           />
         </select>
       )}
-      {node.format === 'date-time' && <InUtc timeMs={timeOf(value as string)} />}
+      {node.format === 'date-time' && <InUtc timeMs={timeOf(value as string)} zone={zone} />}
       {note}
     </div>
   )
 }
 
-function InUtc({ timeMs }: { timeMs: number }) {
+function InUtc({ timeMs, zone: given }: { timeMs: number } & InZone) {
   if (Number.isNaN(timeMs)) return null
-  const zone = zoneName(timeMs)
+  const zone = given ?? zoneName(timeMs)
   return (
     <p class="field-hint">
       In {zone}
@@ -103,11 +106,20 @@ function InUtc({ timeMs }: { timeMs: number }) {
   )
 }
 
-function Input({ id, node, placeholder, value, set, attributes }: ReturnType<typeof useField>) {
+function Input({
+  id,
+  node,
+  placeholder,
+  value,
+  set,
+  attributes,
+  zone,
+}: ReturnType<typeof useField> & InZone) {
   const isTime = node.format === 'date-time'
   const isSecret = node.verbatim || node.writeOnly
   const number = isDuration(attributes.name) ? duration : attributes.name === 'asn' ? asn : count
-  const notation: Notation = isTime ? dateAndTime : node.type === 'integer' ? number : plain
+  const time = zone === undefined ? dateAndTime : dateAndTimeIn(zone)
+  const notation: Notation = isTime ? time : node.type === 'integer' ? number : plain
   const read = (text: string) => (text.trim() === '' ? undefined : notation.read(text))
   const write = (one: unknown) =>
     one === undefined ? '' : typeof one === 'string' && !isTime ? one : notation.write(one as never)
@@ -121,7 +133,7 @@ function Input({ id, node, placeholder, value, set, attributes }: ReturnType<typ
       autoComplete={isSecret ? 'new-password' : 'off'}
       autoCapitalize="off"
       spellcheck={false}
-      placeholder={placeholder ?? (isSecret || !node.examples ? '' : `e.g. ${write(node.examples[0])}`)}
+      placeholder={placeholder ?? (isSecret ? '' : exampleText(node, write))}
       value={read(typed) === value ? typed : write(value)}
       onInput={({ currentTarget }) => {
         setTyped(currentTarget.value)
@@ -177,7 +189,7 @@ type SwitchProps = FieldProps & {
 export function Switch({ byDefault = false, ...props }: SwitchProps) {
   const { label, value, set, attributes, note } = useField(props)
   // Switching there and back is no change.
-  const [wasLeftOut] = useState(value === undefined)
+  const wasLeftOut = valueAt(useForm().before, props.name) === undefined
   const isOn = (value as boolean | undefined) ?? byDefault
   return (
     <Toggle

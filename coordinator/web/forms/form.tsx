@@ -2,7 +2,7 @@
 
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { type Node, settable } from '../../contract/expectation.ts'
+import type { Node } from '../../contract/expectation.ts'
 import { notPublic, unusableUrl } from '../../core/text/field-errors.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
@@ -14,13 +14,16 @@ import { ConfirmButtons, Modal } from '../parts/dialog.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
+import { useEdit } from './edit.ts'
 import { fieldErrorSentence, labelOf } from './labels.ts'
-import { type FormApi, saveChanges, type Version } from './save-changes.ts'
-import { changes, errorsOf, type FieldError, type Values, withValue } from './values.ts'
+import { type FormApi, saveChanges } from './save-changes.ts'
+import { changes, errorsOf, type FieldError, type Values } from './values.ts'
 
 type FormState = {
   forms: Forms
   schema: Node
+  /** The stored values, from which changes count. */
+  before: Values
   values: Values
   errors: readonly FieldError[]
   set(field: string, value: unknown): void
@@ -43,7 +46,7 @@ export function useForm(): FormState {
 type Props<R, T> = {
   request: R
   id?: string
-  /** With an `etag`, a PATCH does not overwrite somebody else's change. */
+  /** With an `etag`, a PATCH does not overwrite somebody else's change. It follows a newer version. */
   initial: object
   /** Prefilled values that count as changes, unlike `initial`. */
   draft?: Values
@@ -88,43 +91,36 @@ function Ready<R extends ApiRequest, T>({
   const { api: typedApi, me, mayAct } = useSession()
   const api = typedApi as FormApi
   const schema = forms.requests[request] ?? {}
-  const [before, setBefore] = useState(() => settable(schema, initial) as Values)
-  const [values, setValues] = useState({ ...before, ...draft })
+  const [method = '', path = ''] = request.replace(':id', id).split(' ')
+  const edit = useEdit({ schema, initial, draft, follows: method === 'PATCH' })
+  const { before, values } = edit
   const [busy, setBusy] = useState(false)
   const [modal, showModal] = useState<ComponentChildren>(null)
   const [isWaiting, setWaiting] = useState(false)
   const [isQueued, setQueued] = useState(false)
-  const seen = useRef<Version>(initial)
   const [conflicts, setConflicts] = useState(0)
   const { element, errors, sentence, showErrors, clearErrors } = useFormErrors()
   // The key changes only with the values, so resubmitting after a lost response creates no duplicate.
   const idempotencyKey = useMemo(browser.randomId, [values])
-  const put = (field: string, value: unknown) => (old: Values) =>
-    (withValue(old, field, value) ?? {}) as Values
   const set = (field: string, value: unknown) => {
-    setValues(put(field, value))
+    edit.set(field, value)
     clearErrors(field)
   }
   const drop = (field: string) => {
-    setBefore(put(field, undefined))
+    edit.forget(field)
     set(field, undefined)
   }
   const patch = async (path: string, body: Values): Promise<unknown> => {
-    const outcome = await saveChanges<T>(api, { path, schema }, seen.current, body)
+    const outcome = await saveChanges<T>(api, { path, schema }, edit.seen.current, body)
     if ('saved' in outcome) {
-      seen.current = outcome.saved as Version
+      edit.takeSaved(outcome.saved as object, values)
       return await onDone(outcome.saved)
     }
-    const { theirs } = outcome
-    // The ETag stays stale, so their other changes are compared again at the next attempt.
-    seen.current = { ...seen.current, ...theirs }
-    setBefore({ ...before, ...theirs })
-    setValues({ ...values, ...theirs })
+    edit.takeTheirs(outcome.theirs)
     // Some fields keep the text as it was typed, so they are mounted again.
     setConflicts(conflicts + 1)
-    return showErrors([], conflictSentence(Object.keys(theirs)))
+    return showErrors([], conflictSentence(Object.keys(outcome.theirs)))
   }
-  const [method = '', path = ''] = request.replace(':id', id).split(' ')
   const save = async (typed: Values) => {
     const body = (await prepare?.(typed, values)) ?? typed
     if (method === 'PATCH' && !sendInstead) await patch(path, body)
@@ -170,7 +166,7 @@ function Ready<R extends ApiRequest, T>({
   const form = (
     <form class="form" ref={element} onSubmit={send}>
       <fieldset key={conflicts} class="fields" disabled={!mayAct}>
-        <FormContext value={{ forms, schema, values, errors, set, drop, setWaiting, showModal }}>
+        <FormContext value={{ forms, schema, before, values, errors, set, drop, setWaiting, showModal }}>
           {children}
         </FormContext>
       </fieldset>

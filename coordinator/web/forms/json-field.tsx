@@ -1,6 +1,7 @@
 /** A field for a JSON object. Other input is kept as a string, which the form may accept or reject. */
 import { useState } from 'preact/hooks'
 import { type FieldProps, useField } from './fields.tsx'
+import { exampleText } from './labels.ts'
 import { jsonObject } from './typed.ts'
 
 export function JsonField(props: FieldProps) {
@@ -18,7 +19,7 @@ export function JsonField(props: FieldProps) {
         rows={3}
         autoCapitalize="off"
         spellcheck={false}
-        placeholder={node.examples ? `e.g. ${node.examples[0]}` : ''}
+        placeholder={exampleText(node)}
         value={isTyped ? typed : value === undefined ? '' : jsonObject.write(value)}
         onInput={({ currentTarget }) => {
           setTyped(currentTarget.value)

@@ -5,10 +5,12 @@ import { useField } from './fields.tsx'
 
 /** Unreadable text stays a string, which the coordinator rejects. */
 const read = (text: string) => (text.trim() === '' ? {} : (readLabelFilter(text) ?? text))
+const write = (value: unknown) => (typeof value === 'string' ? value : labelPairs(value as Labels).join(', '))
 
 export function LabelsField({ hint }: { hint: string }) {
   const { id, label, value = {}, set, attributes, note } = useField({ name: 'labels', hint })
-  const [typed, setTyped] = useState(labelPairs(value as Labels).join(', '))
+  // Keep the text as typed while it still parses to the current value.
+  const [typed, setTyped] = useState('')
   return (
     <div class="field">
       <label for={id}>{label}</label>
@@ -20,7 +22,7 @@ export function LabelsField({ hint }: { hint: string }) {
         autoCapitalize="off"
         spellcheck={false}
         placeholder="e.g. server=mx7"
-        value={typed}
+        value={write(read(typed)) === write(value) ? typed : write(value)}
         onInput={({ currentTarget }) => {
           setTyped(currentTarget.value)
           set(read(currentTarget.value))

@@ -1,5 +1,6 @@
 /** Form labels for API fields. The API's messages are reworded to use the same labels. */
 
+import type { Node } from '../../contract/expectation.ts'
 import { type FieldError, isLimit, limitMessage } from '../../core/text/field-errors.ts'
 import { modeNames, tlsText } from '../text/kinds.ts'
 import { humanise } from '../text/verdicts.ts'
@@ -42,6 +43,12 @@ const labels: Record<string, string> = {
   contact_ids: 'Contacts',
   schedule_ids: 'Whoever is on call in',
   start_date: 'First day',
+  first_day: 'First day',
+  last_day: 'Last day',
+  monitor_id: 'Monitor',
+  incident_id: 'Incident',
+  contact_id: 'Contact',
+  customer_id: 'Customer',
   monitor_ids: 'Monitors',
   oldest_s: 'Age of the oldest message',
   quota_percent: 'Quota used (%)',
@@ -70,6 +77,12 @@ export function labelOf(field: string): string {
   const name = field.split('.').findLast((part) => !/^\d+$/.test(part)) ?? field
   const label = labels[name] ?? humanise(name)
   return label.charAt(0).toUpperCase() + label.slice(1)
+}
+
+/** The placeholder of an empty field. The API's example may be null, which a form writes as nothing. */
+export function exampleText({ examples = [] }: Node, write: (value: unknown) => string = String): string {
+  const text = write(examples[0] ?? '')
+  return text && `e.g. ${text}`
 }
 
 /** Matches an API name, bare or in backticks, optionally followed by its label in parentheses. */

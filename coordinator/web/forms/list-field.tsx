@@ -1,12 +1,15 @@
 /** A one-line input for a list of short values, separated by commas or spaces. */
 import { useState } from 'preact/hooks'
 import { type FieldProps, useField } from './fields.tsx'
+import { exampleText } from './labels.ts'
 
 const read = (text: string): string[] => text.match(/[^\s,;]+/g) ?? []
 
 export function ListField(props: FieldProps) {
   const { id, label, node, value = [], set, attributes, note } = useField(props)
-  const [typed, setTyped] = useState((value as string[]).join(', '))
+  const written = (value as string[]).join(', ')
+  // Keep the text as typed while it still parses to the current value.
+  const [typed, setTyped] = useState('')
   return (
     <div class="field field-wide">
       <label for={id}>{label}</label>
@@ -17,8 +20,8 @@ export function ListField(props: FieldProps) {
         autoComplete="off"
         autoCapitalize="off"
         spellcheck={false}
-        placeholder={node.items?.examples ? `e.g. ${node.items.examples[0]}` : ''}
-        value={typed}
+        placeholder={exampleText(node.items ?? {})}
+        value={read(typed).join(', ') === written ? typed : written}
         onInput={({ currentTarget }) => {
           setTyped(currentTarget.value)
           set(read(currentTarget.value))

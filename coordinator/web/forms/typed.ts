@@ -1,5 +1,8 @@
 /** Converts between values and input text. Unparsable text stays a string, which the schema rejects. */
+
+import { isoTime } from '../../../common/durations.ts'
 import { readAsn, readDuration, unitSeconds } from '../../contract/typed-numbers.ts'
+import { instantOf, offsetMs } from '../../core/time/local-time.ts'
 import { fromShown, shownDate } from '../text/time.ts'
 
 export type Notation = { write(value: never): string; read(text: string): unknown }
@@ -38,6 +41,17 @@ export const dateAndTime: Notation = {
   write: (time: string) => shownDate(Date.parse(time)).toJSON()?.slice(0, 16) ?? '',
   read: (text) => new Date(fromShown(text)).toJSON() ?? text,
 }
+
+export const dateAndTimeIn = (zone: string): Notation => ({
+  write(time: string) {
+    const timeMs = Date.parse(time)
+    return Number.isNaN(timeMs) ? '' : isoTime(timeMs + offsetMs(zone, timeMs)).slice(0, 16)
+  },
+  read(text) {
+    const wallMs = Date.parse(`${text}Z`)
+    return Number.isNaN(wallMs) ? text : isoTime(instantOf(zone, wallMs, 0))
+  },
+})
 
 export const plain: Notation = { write: String, read: (text) => text }
 

@@ -58,3 +58,15 @@ export function errorsOf(node: Node, value: unknown, path: string[] = []): Field
       : errorsOf(inner, member ?? null, [...path, name])
   })
 }
+
+/** `before`: the stored values from which the form's changes count. */
+export type Edit = { before: Values; values: Values }
+
+/** Takes over a newer version of the stored values. The fields that the user has edited stay as they are. */
+export function followed({ before, values }: Edit, stored: Values): Edit {
+  const edited = Object.keys(changes(before, values))
+  const others = Object.entries(stored).filter(([name]) => !edited.includes(name))
+  const keeping = (own: Values) =>
+    Object.fromEntries([...others, ...Object.entries(own).filter(([name]) => edited.includes(name))])
+  return { before: keeping(before), values: keeping(values) }
+}

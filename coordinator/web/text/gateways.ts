@@ -89,9 +89,17 @@ export const gatewayTones: Record<GatewayStatus['status'], Mark['tone']> = {
 
 type Entry = Record<string, unknown>
 
+const nameOf = ({ name, kind }: Entry) => String(name ?? kind).trim()
+
+export const gatewayNameErrors = (typed: readonly Entry[]) =>
+  typed.flatMap((gateway, index) => {
+    const first = typed.findIndex((one) => nameOf(one) === nameOf(gateway))
+    const message = `must be filled in, and differ from that of gateway ${first + 1}`
+    return first < index ? { field: `sms_gateways.${index}.name`, message } : []
+  })
+
 /** The names of the typed gateways that are new or changed, and can reach a phone. */
 export function changedGateways(stored: readonly Entry[], typed: readonly Entry[]): string[] {
-  const nameOf = ({ name, kind }: Entry) => String(name ?? kind).trim()
   const textOf = (entry: Entry) =>
     JSON.stringify(Object.entries({ ...entry, name: nameOf(entry) }).toSorted())
   const known = stored.map(textOf)

@@ -2,7 +2,11 @@
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
+import {
+  type ChannelKind,
+  channelKinds,
+  channelNames,
+} from '../../../coordinator/core/notifications/channels.ts'
 import { queueMonthlyTests } from '../../../coordinator/flow/notifications/monthly-tests.ts'
 import { takeReceipt } from '../../../coordinator/flow/notifications/receipts.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
@@ -89,7 +93,9 @@ test.each([teams, webhook, { kind: 'sms', address: barred }, { kind: 'email', ad
     expect((await readiness()).status).toBe('ok')
     await attempts(2)
     await tidyUp(api.database.system)
-    expect((await readiness()).finding).toContain(`${dead.kind} of Alice (keeps failing: `)
+    expect((await readiness()).finding).toContain(
+      `${channelNames[dead.kind as ChannelKind]} of Alice (keeps failing: `,
+    )
     expect((await method()).notice).toContain('keeps failing')
     expect(reportsBy('ntfy')).toEqual([`${dead.kind} of Alice`])
     // The operator's account may be the cause.
@@ -157,7 +163,7 @@ test("a lost monthly test of the operator's is reported at once", async () => {
   reject('teams')
   await (await customerWith([ntfy])).monthly()
   expect([reportsBy('discord'), reportsBy('teams')]).toEqual([['teams of the operator'], []])
-  expect((await readiness()).finding).toContain('teams of the operator (keeps failing: 400 no)')
+  expect((await readiness()).finding).toContain('Teams of the operator (keeps failing: 400 no)')
 })
 
 test('an SMS that is accepted but not delivered counts as failed', async () => {
@@ -184,7 +190,7 @@ test('a dead number stays failing while its next receipt is late, until one repo
     update pages set accepted_at = now() - interval '1 hour', receipt_due_at = now()
     where delivery = 'awaited' and address = ${withReceipts} returning id`
   while (await evaluateNextReceipt(context));
-  expect((await readiness()).finding).toContain('sms of Alice (keeps failing')
+  expect((await readiness()).finding).toContain('SMS of Alice (keeps failing')
   await takeReceipt(context, alert?.id, 'sms', { delivery: 'delivered', said: 'delivered' })
   expect((await readiness()).status).toBe('ok')
 })

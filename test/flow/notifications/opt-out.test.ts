@@ -20,7 +20,7 @@ test.each(['STOP', 'Cancel', 'end.'])('%s is warned of at once, and START ends t
   await reply(phone.address, word)
   expect(warnings().map(({ raw }) => raw)).toEqual([expect.stringContaining('START')])
   expect((await method()).notice).toMatch(/opted out.*START/)
-  expect(await accounts.readiness()).toContain('sms of Alice (opted out')
+  expect(await accounts.readiness()).toContain('SMS of Alice (opted out')
 
   await reply(phone.address, 'Start')
   expect([(await method()).notice, warnings().length]).toEqual([null, 2])

@@ -6,11 +6,14 @@ import { nodeOf, settable } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { limitError } from '../../../coordinator/core/text/field-errors.ts'
+import { bytesOf } from '../../../coordinator/web/api/files.ts'
+import { problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
-import { fieldErrorSentence } from '../../../coordinator/web/forms/labels.ts'
-import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
-import { changes, errorsOf, withValue } from '../../../coordinator/web/forms/values.ts'
+import { exampleText, fieldErrorSentence } from '../../../coordinator/web/forms/labels.ts'
+import { count, dateAndTime, dateAndTimeIn, duration } from '../../../coordinator/web/forms/typed.ts'
+import { changes, errorsOf, followed, withValue } from '../../../coordinator/web/forms/values.ts'
 import { whyStillWaiting } from '../../../coordinator/web/text/first-mail.ts'
+import { gatewayNameErrors } from '../../../coordinator/web/text/gateways.ts'
 import { moment, showTimesIn } from '../../../coordinator/web/text/time.ts'
 import { sampleMonitor } from '../../support/browser/web-samples.ts'
 
@@ -96,4 +99,38 @@ test('a limit in seconds is written as a duration, whatever the message says', (
   const error = limitError('slow_s', { code: 'not_below_timeout', params: { limit_s: 600 } })
   expect(error.message).toContain('600')
   expect(fieldErrorSentence({ ...error, message: 'Lorem ipsum' })).toContain('10 min')
+})
+
+test('a newer version replaces only the fields that were not edited', () => {
+  const edit = { before: { a: 1, b: 1, cleared: 1, gone: 1 }, values: { a: 2, b: 1, gone: 1, own: true } }
+  expect(followed(edit, { a: 3, b: 3, cleared: 3, added: 3 })).toEqual({
+    before: { a: 1, b: 3, cleared: 1, added: 3 },
+    values: { a: 2, b: 3, added: 3, own: true },
+  })
+})
+
+test("a time is entered in a given zone, whatever the browser's", () => {
+  liveIn('America/New_York')
+  const { read, write } = dateAndTimeIn('Australia/Sydney')
+  expect(read('2026-11-23T10:00')).toBe('2026-11-22T23:00:00.000Z')
+  expect(write('2026-06-23T00:00:00.000Z' as never)).toBe('2026-06-23T10:00')
+})
+
+test('an error outside a form has the labels too', () => {
+  const errors = [{ field: 'first_day', message: 'must not be after last_day' }]
+  const body = { code: 'REQUEST_INVALID', detail: 'first_day must not be after last_day', errors }
+  expect(problemSentence(readProblem(400, body))).toBe('First day must not be after “Last day”.')
+})
+
+test('null is no example', () =>
+  expect([[null], [0], []].map((examples) => exampleText({ examples }))).toEqual(['', 'e.g. 0', '']))
+
+test('two gateways with one name are counted as on the screen', () =>
+  expect(
+    gatewayNameErrors([{ kind: 'twilio' }, { kind: 'twilio' }]).map((one) => fieldErrorSentence(one)),
+  ).toEqual(['Name must be filled in, and differ from that of gateway 1.']))
+
+test('a file that has changed is no lost connection', async () => {
+  const file = Object.assign(new File([], 'list.csv'), { arrayBuffer: () => Promise.reject(new Error()) })
+  await expect(bytesOf(file)).rejects.toThrow('list.csv has changed, or cannot be read. Choose it again.')
 })

@@ -1,5 +1,7 @@
 /** Which contacts the channels other than SMS reach, and which destinations do not work. */
+
 import type { ChannelKind } from '../../notifications/channels.ts'
+import { channelNames } from '../../notifications/channels.ts'
 import { alertAccountFailing } from '../../warnings/kinds/installation/alert-accounts.ts'
 import type { ContactPhone } from './alerted-phones.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -58,7 +60,7 @@ export function destinations(facts: ReadinessFacts): ReadinessItem {
       })),
       ...broken.first.map((one) => ({ ...one, why: one.is_disabled ? 'disabled' : 'no account is set up' })),
     ]
-    const text = first.map(({ name, channel, why }) => `${channel} of ${name} (${why})`)
+    const text = first.map(({ name, channel, why }) => `${channelNames[channel]} of ${name} (${why})`)
     const contacts = first.flatMap(({ id, name }) =>
       id === null ? [] : { kind: 'contact' as const, id, name },
     )

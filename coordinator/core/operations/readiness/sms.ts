@@ -174,9 +174,7 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
     `No valid phone number or working destination in ${some(steps, count)}.`,
     {
       consequence: 'That step alerts nobody.',
-      steps: [
-        step("Correct the contacts' methods (PATCH /v1/contacts/ID), or add other contacts to the step."),
-      ],
+      steps: [step("Correct the contacts' destinations, or add other contacts to the step.")],
       concerns: { count, first: first.map(({ id, name }) => ({ kind: 'policy', id, name })) },
     },
   )

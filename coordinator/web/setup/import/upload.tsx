@@ -1,9 +1,10 @@
 /** The first step of an import: a file or pasted cells, its columns, and the default service level. */
 
-import { useId, useState } from 'preact/hooks'
+import { useId, useRef, useState } from 'preact/hooks'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Choice } from '../../../features/imports/core/layout.ts'
 import { type DeliveryChoice, importBytesMax, importRowsMax } from '../../../features/imports/core/rows.ts'
+import { bytesOf } from '../../api/files.ts'
 import type { ServiceLevel } from '../../api/resources.ts'
 import { apiUrl, type UrlParams } from '../../api/routes.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
@@ -25,7 +26,7 @@ export function Upload() {
 
 /** The coordinator detects the encoding, so the bytes are sent unchanged. */
 async function base64Of(file: File): Promise<string> {
-  const bytes = new Uint8Array(await file.arrayBuffer())
+  const bytes = new Uint8Array(await bytesOf(file))
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
 }
 
@@ -40,7 +41,16 @@ function useTable() {
     edits: 0,
   })
   const [choice, setChoice] = useState<Choice>({})
-  const readBody = async () => (file === undefined ? { csv } : { file_base64: await base64Of(file) })
+  const input = useRef<HTMLInputElement>(null)
+  const readBody = async () => {
+    try {
+      return file === undefined ? { csv } : { file_base64: await base64Of(file) }
+    } catch (error) {
+      // Otherwise choosing the same file again would be no change.
+      if (input.current) input.current.value = ''
+      throw error
+    }
+  }
   const readLayout = async () => api.post(apiUrl('/imports/columns', choice), await readBody())
   const send = async (query: UrlParams<'/imports'>) =>
     api.post(apiUrl('/imports', { ...query, ...choice }), await readBody())
@@ -55,6 +65,8 @@ function useTable() {
   const problem =
     layout.state === 'failed' ? layout.sentence : layout.state === 'ready' && layout.value.problem
   return {
+    input,
+    edits,
     csv,
     change,
     choice,
@@ -88,6 +100,8 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
     levelId,
   )
   const [error, setError] = useState('')
+  // A failure is about the table that was sent, not about the next one.
+  const [sent, setSent] = useState(0)
   const [doing, upload] = useAction(async () => {
     const created = await table.send({
       service_level: level,
@@ -99,6 +113,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const onSubmit = (event: Event) => {
     event.preventDefault()
     setError(table.error)
+    setSent(table.edits)
     if (table.error === '') upload()
   }
   const sentence = (error === table.error && error) || table.problem
@@ -109,6 +124,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           <label for={`${id}-file`}>Excel or CSV file</label>
           <input
             id={`${id}-file`}
+            ref={table.input}
             type="file"
             accept=".xlsx,.xlsm,.csv,.tsv,.txt,text/csv,text/plain"
             onChange={({ currentTarget }) => table.change({ file: currentTarget.files?.[0] })}
@@ -125,7 +141,9 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
             spellcheck={false}
             placeholder={'Customer, Domain\nAcme, acme.example'}
             value={table.csv}
-            onInput={({ currentTarget }) => table.change({ csv: currentTarget.value })}
+            onInput={({ currentTarget }) =>
+              table.change({ csv: currentTarget.value, file: table.input.current?.files?.[0] })
+            }
           />
           <p class="field-hint" id={`${id}-hint`}>
             Each row needs a customer, and a domain, address or host. Up to{' '}
@@ -160,7 +178,9 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           note="For each delivery test. Quick takes a longer interval where a sending limit requires it."
         />
       </div>
-      <ActionError of={[sentence ? { state: 'failed', sentence } : doing]} />
+      <ActionError
+        of={[sentence ? { state: 'failed', sentence } : sent === table.edits ? doing : { state: 'idle' }]}
+      />
       <p class="actions">
         <button type="submit" class="button button-primary" aria-busy={doing.state === 'busy'}>
           Preview

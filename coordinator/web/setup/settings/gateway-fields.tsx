@@ -8,7 +8,7 @@ import { JsonField } from '../../forms/json-field.tsx'
 import { Folded } from '../../forms/layout.tsx'
 import { type FieldError, type Values, valueAt } from '../../forms/values.ts'
 import { optionsFrom } from '../../parts/select.tsx'
-import { gatewayFieldText, gatewayTitle } from '../../text/gateways.ts'
+import { gatewayFieldText, gatewayNameErrors, gatewayTitle } from '../../text/gateways.ts'
 
 const takesObject = ({ type, anyOf = [] }: Node): boolean => type === 'object' || anyOf.some(takesObject)
 
@@ -63,7 +63,12 @@ export function GatewayFields({ name }: { name: string }) {
 
 /** The coordinator runs the same checks, but its messages are worded for a configuration file. */
 export function gatewayErrors(values: Values, forms: Forms): FieldError[] {
-  return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
+  const gateways = (values.sms_gateways ?? []) as Values[]
+  return [...memberErrors(gateways, forms), ...gatewayNameErrors(gateways)]
+}
+
+function memberErrors(gateways: readonly Values[], forms: Forms): FieldError[] {
+  return gateways.flatMap((gateway, index) => {
     const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}
     return Object.entries(properties).flatMap(([member, node]) => {
       const field = `sms_gateways.${index}.${member}`

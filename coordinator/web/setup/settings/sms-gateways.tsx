@@ -100,8 +100,6 @@ function Body({ settings: loaded, reload }: DetailsProps) {
           </>
         ) : (
           <Form
-            // After saving, it starts again from what is stored, with the secrets masked.
-            key={saves}
             request="PATCH /settings"
             initial={{ sms_gateways: settings.sms_gateways, etag: settings.etag }}
             draft={settings.sms_gateways.length === 0 ? { sms_gateways: [blank] } : {}}
