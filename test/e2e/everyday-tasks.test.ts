@@ -149,6 +149,40 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     expect(schedules.filter(({ on_call }) => on_call !== null)).toHaveLength(1)
   })
 
+  test('edits of a schedule outlast an override, which is entered in its time zone', async () => {
+    const path = `schedules/${(await policy()).steps[0].schedule_ids[1]}`
+    const schedule = () => scene.story.ask('GET', path)
+    const { customer_id } = await scene.story.ask('PATCH', path, { time_zone: 'Asia/Tokyo' })
+    await scene.story.ask('POST', 'contacts', {
+      customer_id,
+      name: 'Di',
+      methods: [{ kind: 'sms', address: '+61491570158' }],
+    })
+    await ann.page.goto(`/#/${path}`)
+    await ann.field('Bob').uncheck()
+    await ann.field('Di').check()
+    await ann.press('Add override')
+    await ann.choose('Contact', 'Bob')
+    const day = new Date(host.now.wallMs + 5 * 86_400_000).toISOString().slice(0, 10)
+    await ann.fill({ Start: `${day}T10:00`, End: `${day}T12:00` })
+    await ann.look('schedule-override')
+    await ann.press('Save override')
+    await ann.see('Bob, from')
+    expect(await ann.field('Di').isChecked()).toBe(true)
+    await ann.press('Save')
+    await ann.see('Saved.')
+    expect(await schedule()).toMatchObject({
+      name: 'Nights: Di',
+      overrides: [{ starts_at: `${day}T01:00:00.000Z` }],
+    })
+    await ann.open('Time zone')
+    await ann.fill({ 'First day': new Date(host.now.wallMs + 25 * 86_400_000).toISOString().slice(0, 10) })
+    await ann.press('Save')
+    expect(await dialog().innerText()).toContain('Nobody is on call')
+    await ann.look('schedule-gap')
+    await ann.press('Keep editing')
+  })
+
   test('alerts are paused for tonight, and tests go on', async () => {
     await ann.press('Overview', 'Mail', 'Pause', 'Tonight')
     await ann.look('pause-alerts')
@@ -158,5 +192,17 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     const [window] = (await scene.story.ask('GET', 'maintenance-windows')).data
     const endHour = new Date(window.ends_at).toLocaleTimeString('en-GB', { timeZone: 'Australia/Sydney' })
     expect([pause, window.monitor_ids, endHour]).toEqual([null, [id], '06:00:00'])
+  })
+
+  test("the domain's page shows that window, and a new one covers nothing unasked", async () => {
+    await ann.page.goto('/#/maintenance-windows/new')
+    await ann.fill({ Name: 'Disks' })
+    await ann.press('Add maintenance window')
+    await ann.see('Monitors must not be empty.')
+    await ann.press('Cancel')
+    await ann.see('1 monitor of mail.example')
+    await ann.press('Overview', 'mail.example')
+    await ann.see('Planned work')
+    await ann.look('domain-maintenance')
   })
 })

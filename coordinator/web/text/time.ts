@@ -1,6 +1,7 @@
 /** Formats times for the dashboard: with their UTC offset, and short enough to compare at a glance. */
 import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 import { measured } from '../../core/text/numbers.ts'
+import { offsetMs } from '../../core/time/local-time.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const two = (amount: number): string => String(amount).padStart(2, '0')
@@ -65,6 +66,12 @@ export function moment(time: string | number | null | undefined, nowMs: number, 
   if (Number.isNaN(timeMs)) return '–'
   const sameDay = dayStart(timeMs) === dayStart(nowMs)
   return `${sameDay ? '' : `${dayOf(timeMs, nowMs)} `}${zonedTime(timeMs, seconds)}`
+}
+
+/** `22 Nov 2026 03:12`, on the clocks of an IANA time zone. */
+export function timeIn(timeZone: string, time: string | number): string {
+  const date = new Date(timeOf(time) + offsetMs(timeZone, timeOf(time)))
+  return `${date.getUTCDate()} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()} ${date.toJSON().slice(-13, -8)}`
 }
 
 /** `12 s ago`, in one unit. A time slightly in the future is `just now`, because clocks differ. */

@@ -8,6 +8,7 @@ import {
   type Recipients,
   scheduleCosts,
 } from '../../../coordinator/web/costs/alerting.ts'
+import { firstDayCosts, gapBeforeFirstDay } from '../../../coordinator/web/costs/first-day.ts'
 import { monitorCosts } from '../../../coordinator/web/costs/monitors.ts'
 import { comingNight } from '../../../coordinator/web/text/maintenance.ts'
 import { policyLine, stepTitle } from '../../../coordinator/web/text/policy.ts'
@@ -155,4 +156,33 @@ test('an error names its gateway once', () => {
     { gateway: 'kannel', error: 'connection refused' },
   ]
   expect(coveredFailure(attempts)).toBe('twilio answered 503; kannel: connection refused')
+})
+
+describe('on Wednesday, 25 November, a weekly rotation', () => {
+  const nowMs = Date.parse('2026-11-25T09:00Z')
+  const rota = {
+    time_zone: 'UTC',
+    contact_ids: ['Ann', 'Bob'],
+    rotation: 'weekly' as const,
+    start_date: '2026-11-02',
+    handover_time: '09:00',
+    hours: null,
+  }
+  const gap = (text: string) => [`Nobody is on call before the first day: never > for ${text} 2026 09:00`]
+
+  test.each([
+    [{ start_date: '2026-12-25' }, gap('25 days, until 25 Dec')],
+    [{ start_date: '2026-12-25', at_once: true }, gap('30 days, until 25 Dec')],
+    [{ start_date: '2026-12-02' }, []],
+    [{ start_date: '2026-11-09' }, []],
+    [{ start_date: '2026-13' }, []],
+    [{ start_date: '2026-12-25', time_zone: 'Nowhere' }, []],
+  ])('gets %j', (change, expected) =>
+    expect(lines(firstDayCosts(rota, { ...rota, ...change }, nowMs))).toEqual(expected),
+  )
+
+  test('that is new has nobody until its first day', () =>
+    expect(gapBeforeFirstDay(null, { ...rota, start_date: '2026-11-26' }, nowMs)).toMatch(
+      /^for 1 d, until 26 Nov/,
+    ))
 })

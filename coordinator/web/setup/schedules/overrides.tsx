@@ -6,14 +6,14 @@ import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { Confirm, Dialog } from '../../parts/dialog.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
-import { Moment } from '../../parts/time.tsx'
 import { useNow } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
+import { timeIn } from '../../text/time.ts'
 
 export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange: () => void }) {
   const { api } = useSession()
-  const { id, customer_id, overrides, etag } = schedule
+  const { id, customer_id, time_zone, overrides, etag } = schedule
   const now = useNow()
   const startMs = now - (now % minuteMs)
   const coming = overrides.filter(({ ends_at }) => Date.parse(ends_at) > now)
@@ -44,8 +44,8 @@ export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange
           }
         >
           <Field name="contact_id" label="Contact" options={contacts} />
-          <Field name="starts_at" />
-          <Field name="ends_at" />
+          <Field name="starts_at" zone={time_zone} />
+          <Field name="ends_at" zone={time_zone} />
         </Form>
       )}
     </Dialog>
@@ -53,14 +53,14 @@ export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange
   return (
     <Loaded of={useAll('/contacts', customer_id)} what="the contacts">
       {(contacts) => (
-        <Panel title="Overrides" tools={add(contacts)}>
+        <Panel title="Overrides" note={time_zone} tools={add(contacts)}>
           <ul class="rows">
             {coming.length === 0 && <li class="quiet">None planned.</li>}
             {coming.map((override, index) => (
               <li key={index}>
                 <p>
                   {contacts.find((contact) => contact.id === override.contact_id)?.name}, from{' '}
-                  <Moment time={override.starts_at} /> to <Moment time={override.ends_at} />
+                  {timeIn(time_zone, override.starts_at)} to {timeIn(time_zone, override.ends_at)}
                 </p>
                 <Confirm button="Remove" title="Remove this override?" act={() => remove(override)}>
                   <p>The rotation applies again.</p>

@@ -2,7 +2,9 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { currentStartDate } from '../../../core/alerting/on-call/shifts.ts'
 import { isTimeZone } from '../../../core/time/local-time.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
+import { browser } from '../../browser.ts'
 import { scheduleCosts } from '../../costs/alerting.ts'
+import { firstDayCosts, gapBeforeFirstDay } from '../../costs/first-day.ts'
 import { loadRecipients } from '../../costs/recipients.ts'
 import { Choices, Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
@@ -35,13 +37,12 @@ export const schedules: Collection<Schedule> = {
     handover_time: '09:00',
   }),
   Fields,
-  costs: async (before, after, session) =>
-    scheduleCosts(before, after, await loadRecipients(session, before.customer_id)),
-  // With one person there is no handover to wait for.
+  costs: async (before, after, session) => [
+    ...firstDayCosts(before, { ...after, ...atOnceFor(after) }, browser.wallMs() + session.serverOffsetMs),
+    ...scheduleCosts(before, after, await loadRecipients(session, before.customer_id)),
+  ],
   prepare: async (body, values) =>
-    isOfOne(values) && !('customer_id' in body) && Object.keys(body).length > 0
-      ? { ...body, at_once: true }
-      : body,
+    'customer_id' in body || Object.keys(body).length === 0 ? body : { ...body, ...atOnceFor(values) },
   Lead: UnusedNotice,
   Summary: ({ item: { on_call, next, hours } }) => (
     <>
@@ -86,6 +87,32 @@ function useSuggestedStart(isNew: boolean): void {
 
 const isOfOne = ({ contact_ids = [] }: Values): boolean => (contact_ids as string[]).length <= 1
 
+/** With one person there is no handover to wait for. */
+const atOnceFor = (values: Values) => (isOfOne(values) ? { at_once: true } : {})
+
+/** Until the user types a name, one like "Nights: Cy" follows the people who are ticked. */
+function useFollowingName(contacts: readonly Contact[]): void {
+  const { before, values, set } = useForm()
+  const namesOf = (ids: unknown) => contactNames(ids, contacts).join(' and ')
+  const people = namesOf(values.contact_ids)
+  const named = useRef('')
+  useLayoutEffect(() => {
+    const suffix = `: ${named.current || namesOf(before.contact_ids)}`
+    const name = String(values.name)
+    if (people === '' || !name.endsWith(suffix)) return
+    named.current = people
+    set('name', `${name.slice(0, -suffix.length)}: ${people}`)
+  }, [people])
+}
+
+/** Outside the fold, because a first day that is folded away can leave a gap too. */
+function FirstDayGap({ isNew }: { isNew: boolean }) {
+  const { before, values } = useForm()
+  const stored = isNew ? null : (before as Schedule)
+  const gap = gapBeforeFirstDay(stored, { ...(values as Schedule), ...atOnceFor(values) }, useNow())
+  return gap && <p class="notice tone-warn field-wide">With this first day, nobody is on call {gap}.</p>
+}
+
 const parts = optionsFrom({
   all: 'All day',
   nights: 'Nights',
@@ -102,9 +129,12 @@ const usualHours: Record<string, object> = {
 function Fields({ customerId, isNew }: FieldsProps) {
   useSuggestedStart(isNew)
   const { values, set } = useForm()
-  const [part, setPart] = useState(values.hours ? 'some' : 'all')
+  const [loading, reload] = useAll('/contacts', customerId)
+  useFollowingName(loading.state === 'ready' ? loading.value : [])
+  const [picked, setPart] = useState('some')
+  const part = values.hours ? picked : 'all'
   const choosePart = (chosen: string) => {
-    setPart(chosen)
+    setPart(chosen === 'all' ? 'some' : chosen)
     set('hours', usualHours[chosen] ?? null)
   }
   const turns = (
@@ -125,7 +155,7 @@ function Fields({ customerId, isNew }: FieldsProps) {
   return (
     <>
       <Ask title="Who is on call?">
-        <Loaded of={useAll('/contacts', customerId)} what="the contacts">
+        <Loaded of={[loading, reload]} what="the contacts">
           {(contacts) =>
             contacts.length === 0 ? (
               <Empty title="No contacts yet.">
@@ -153,6 +183,7 @@ function Fields({ customerId, isNew }: FieldsProps) {
         ) : (
           <Folded title={`Time zone (${values.time_zone ?? 'none'}) and turns`}>{turns}</Folded>
         )}
+        <FirstDayGap isNew={isNew} />
         {!isNew && !isOfOne(values) && (
           <Switch
             name="at_once"
@@ -172,8 +203,11 @@ function Fields({ customerId, isNew }: FieldsProps) {
   )
 }
 
+const contactNames = (ids: unknown, contacts: readonly Contact[]): string[] =>
+  ((ids ?? []) as string[]).flatMap((id) => contacts.find((contact) => contact.id === id)?.name ?? [])
+
 function orderHint(ids: unknown, contacts: readonly Contact[]): string {
-  const names = ((ids ?? []) as string[]).map((id) => contacts.find((contact) => contact.id === id)?.name)
+  const names = contactNames(ids, contacts)
   return names.length > 1
     ? `They take turns in this order: ${names.join(', ')}`
     : 'Several take turns, in the order in which you tick them'

@@ -118,7 +118,12 @@ function Steps({
                 <div key={schedule.id} class="paged-contact">
                   <a href={`#/schedules/${schedule.id}`}>{schedule.name}</a>{' '}
                   <span class="quiet">{dutyText(schedule)}</span>
-                  {personOf(schedule).map(methodsOf)}
+                  {personOf(schedule).map((id) => (
+                    <div key={id}>
+                      <a href={`#/contacts/${id}`}>{contacts.get(id)?.name}</a>
+                      {methodsOf(id)}
+                    </div>
+                  ))}
                 </div>
               ))}
             {step.contact_ids.map((id) => (
