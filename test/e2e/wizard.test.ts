@@ -4,7 +4,7 @@
  */
 
 import { X509Certificate } from 'node:crypto'
-import type { Browser, Route } from 'playwright-core'
+import type { Browser, Locator, Route } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { DiscoveredService } from '../../common/wire/discovery.ts'
@@ -195,7 +195,77 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.page.goBack()
     await ann.see('How should delivery be tested?')
     await ann.page.reload()
-    await ann.see('should be checked?')
+    await ann.see('How should delivery be tested?')
+  })
+
+  test('works by keyboard alone, refuses an answer where it is given, and ends with the truth', async () => {
+    const { page } = ann
+    const { keyboard } = page
+    const isAt = (title: string) => page.locator('h2:focus', { hasText: title }).waitFor()
+    async function tabTo(target: Locator): Promise<void> {
+      await target.waitFor()
+      for (let tabs = 0; (await target.and(page.locator(':focus')).count()) === 0; tabs++) {
+        expect(tabs).toBeLessThan(30)
+        await keyboard.press('Tab')
+      }
+    }
+    async function enterOn(name: string, title: string): Promise<void> {
+      await tabTo(page.locator('main :is(a, button)', { hasText: name }))
+      await keyboard.press('Enter')
+      await isAt(title)
+    }
+    async function retype(label: string, text: string): Promise<void> {
+      await tabTo(ann.field(label))
+      await keyboard.press('ControlOrMeta+a')
+      await keyboard.type(`${text}\n`)
+    }
+    await open(acme.key, 'acme.example', { services: [exim] })
+    await isAt('should be checked?')
+    await enterOn('Next', 'What runs the mail')
+    await tabTo(ann.field('Mail system'))
+    await keyboard.press('ArrowDown')
+    await enterOn('Next', 'How should delivery')
+    await tabTo(ann.field('Responder'))
+    await keyboard.press('Enter')
+    await isAt('Which address')
+    await retype('Test address', 'scout @acme.example')
+    await ann.isRefused('Test address must be')
+    expect(await page.locator(':focus').getAttribute('aria-invalid')).toBe('true')
+    await ann.look('wizard-refused')
+    await retype('Test address', 'watch@acme.example')
+    await isAt('Who is alerted')
+    await page.route('**/v1/mail-systems', (route) => route.fulfill({ status: 409, json: {} }), { times: 1 })
+    await retype('Contact name', 'Ann')
+    await ann.isRefused('try again')
+    await page.reload()
+    await isAt('Who is alerted')
+    await enterOn('Create monitors', 'first tests')
+    const listed = async (path: string) => (await acme.ask('GET', `/v1/${path}`)).body.data
+    expect(await listed('contacts')).toMatchObject([{ name: 'Ann' }])
+    expect(await listed('escalation-policies')).toHaveLength(1)
+    expect((await listed('monitors')).map(({ target }: Json) => target.address)).toContain(
+      'watch@acme.example',
+    )
+    await enterOn('Next: test the alert', 'Does an alert reach you?')
+    await enterOn('Next', 'Nothing is monitored yet')
+    expect(await page.getByRole('list', { name: 'New monitors' }).locator('> li').count()).toBe(2)
+    await ann.look('wizard-unfinished')
+    await tabTo(page.getByRole('link', { name: 'Install the responder' }))
+    await api.admin`update monitor_states set decision = 'up'`
+    await isAt('The setup is complete')
+  })
+
+  test('proposes a test address that no monitor uses', async () => {
+    await acme.ask('POST', '/v1/monitors', {
+      name: 'Forward',
+      kind: 'forward',
+      target: { address: 'scout@acme.example' },
+    })
+    await open(acme.key, 'acme.example', { services: [exim] })
+    await ann.press('Next', 'Next')
+    await ann.field('Responder').check()
+    await ann.press('Next')
+    expect(await ann.field('Test address').inputValue()).toBe('scout2@acme.example')
   })
 
   test('asks for the address and password of a mailbox check at Google', async () => {
@@ -206,7 +276,12 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await seeQuestion(ann, /^Which mailbox gets/, 'wizard-google')
     await ann.press('Next')
     await ann.see('Enter the mailbox address')
-    await ann.fill({ 'Mailbox address': 'watch@acme.example', 'App password': 'secret' })
+    await ann.fill({ 'Mailbox address': 'watch@acme.example', 'App password': 'hunter2' })
+    await ann.press('Next')
+    expect(await ann.page.evaluate('JSON.stringify([sessionStorage, localStorage])')).not.toContain('hunter2')
+    await ann.page.reload()
+    await ann.see('Enter it again')
+    await ann.fill({ 'App password': 'hunter2' })
     await ann.press('Next')
     expect((await create()).mailbox.target).toMatchObject({
       address: 'watch@acme.example',
@@ -242,11 +317,8 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.field('IMAP mail.acme.example').check()
     await ann.fill({ 'Private CA (optional)': 'ca.pem' })
     await ann.look('wizard-ca')
-    await ann.press('Next', 'Next', 'Next')
-    await ann.choose('Send alerts to', 'No one (dashboard only)')
-    await ann.press('Create monitors')
+    await ann.press('Next')
     await ann.isRefused('Private CA must be a complete certificate')
-    await ann.press('Back', 'Back', 'Back')
     await ann.fill({ 'Private CA (optional)': selfSigned(imap.host, systemRuntime).cert })
     await ann.press('Next', 'Next', 'Next')
     const { target } = (await create()).imap

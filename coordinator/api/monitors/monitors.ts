@@ -1,4 +1,4 @@
-import type { Static } from 'typebox'
+import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import {
   Jobs,
@@ -19,6 +19,7 @@ import {
   removeMonitor,
   requireUnpaused,
   testMonitor,
+  validateMonitor,
 } from '../../manage/monitors/monitors.ts'
 import { listTimeChanges } from '../../store/access/audit-log.ts'
 import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
@@ -66,6 +67,19 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   }
   app.post('/monitors/preset', { config: { needs: 'write' }, schema: preset }, (request, reply) =>
     change(context, { request, reply }, (tx) => applyPreset(tx, request.identity, request.body)),
+  )
+  const validation = {
+    tags: ['monitors'],
+    operationId: 'validateMonitor',
+    summary: 'Check the settings of a new monitor',
+    description: 'Invalid settings get the errors that creating the monitor would. Nothing is saved.',
+    body: NewMonitor,
+    response: { 204: Type.Null() },
+  }
+  app.post('/monitors/validation', { config: { needs: 'write' }, schema: validation }, (request, reply) =>
+    change(context, { request, reply: reply.code(204) }, (tx) =>
+      validateMonitor(tx, request.identity, request.body),
+    ),
   )
   const changes = {
     operationId: 'listTimeToAlertChanges',

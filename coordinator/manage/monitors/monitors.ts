@@ -68,6 +68,15 @@ export async function createMonitor(
   return { ...(await knownMonitor(tx.sql, customer_id, monitor.id)), sharing: warnings() }
 }
 
+export async function validateMonitor(
+  tx: Tx,
+  actor: Actor,
+  request: Static<typeof NewMonitor>,
+): Promise<null> {
+  await prepareMonitor(tx, customerOf(actor, request.customer_id), request)
+  return null
+}
+
 export async function changeMonitor(
   tx: Tx,
   actor: Actor,

@@ -1,26 +1,41 @@
 import type { Proposal } from '../../api/resources.ts'
 import { TextInput } from '../../parts/text-input.tsx'
 import { Question } from '../steps.tsx'
-import { Answer, type AskProps } from './answer.tsx'
+import { Answer, type AskProps, SecretLost } from './answer.tsx'
 import { Certificates, Login, OAuthLogin } from './details.tsx'
 import { deliveryError, isDelivery, lacksAddress, monitorsOf, needsPassword } from './selection.ts'
+import { useValidation } from './validation.ts'
 import { Volumes } from './volumes.tsx'
 
-type Props = AskProps & { customerId: string; onChoose: (role: Proposal['role']) => void }
+type Props = AskProps & { onChoose: (role: Proposal['role']) => void }
 
-export function AskAddress({ found, selection, customerId, onType, onChoose, onNext, back }: Props) {
+export function AskAddress({
+  found,
+  selection,
+  customerId,
+  isSecretLost,
+  onType,
+  onChoose,
+  onNext,
+  back,
+}: Props) {
   const { discovery } = found
   const delivery = selection.ticked.find(isDelivery)
+  const isMailbox = delivery?.monitor.kind === 'mailbox'
+  const addressLabel = !isMailbox ? 'Test address' : lacksAddress(delivery) ? 'Mailbox address' : undefined
+  // The service checks get the password too.
+  const validation = useValidation(customerId, monitorsOf(selection), addressLabel)
   if (delivery === undefined) return null
-  const isMailbox = delivery.monitor.kind === 'mailbox'
   return (
     <Question title={isMailbox ? 'Which mailbox gets the tests?' : 'Which address gets the tests?'}>
-      <Answer error={deliveryError(selection)} onNext={onNext} back={back}>
+      <Answer error={deliveryError(selection)} validation={validation} onNext={onNext} back={back}>
+        {isSecretLost && <SecretLost />}
         {!isMailbox && (
           <div class="fields">
             <TextInput
               label="Test address"
               hint="Use one that nobody reads and no other monitor tests. It need not exist yet"
+              error={validation.addressError}
               value={selection.testAddress}
               onInput={(testAddress) => onType({ testAddress })}
             />
@@ -31,6 +46,7 @@ export function AskAddress({ found, selection, customerId, onType, onChoose, onN
             <TextInput
               label="Mailbox address"
               hint="An existing mailbox, preferably one used only for monitoring"
+              error={validation.addressError}
               value={selection.mailboxAddress ?? ''}
               onInput={(mailboxAddress) => onType({ mailboxAddress })}
             />

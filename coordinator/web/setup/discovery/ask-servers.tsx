@@ -1,17 +1,27 @@
 import type { Proposal } from '../../api/resources.ts'
 import { Question } from '../steps.tsx'
 import { Obstacles, ServerAdvice } from './advice.tsx'
-import { Answer, type AskProps } from './answer.tsx'
+import { Answer, type AskProps, SecretLost } from './answer.tsx'
 import { Certificates, Login } from './details.tsx'
 import { ProposalList } from './proposals.tsx'
-import { domainOf, isDelivery, isPreselected, passwordHosts, serversError } from './selection.ts'
+import { domainOf, isDelivery, isPreselected, monitorsOf, passwordHosts, serversError } from './selection.ts'
+import { useValidation } from './validation.ts'
 
 type Props = AskProps & {
   monitored: readonly Proposal[]
   onTick: (proposal: Proposal, isTicked: boolean) => void
 }
 
-export function AskServers({ found, selection: whole, monitored, onTick, onType, ...rest }: Props) {
+export function AskServers({
+  found,
+  customerId,
+  isSecretLost,
+  selection: whole,
+  monitored,
+  onTick,
+  onType,
+  ...rest
+}: Props) {
   const { discovery, settings, renewal } = found
   const selection = { ...whole, ticked: whole.ticked.filter((one) => !isDelivery(one)) }
   const services = discovery.proposals.filter((one) => !isDelivery(one))
@@ -19,6 +29,7 @@ export function AskServers({ found, selection: whole, monitored, onTick, onType,
   const others = services.filter((one) => !usual.includes(one))
   const broken = others.filter(({ status }) => status !== 'ok').length
   const list = { ticked: selection.ticked, monitored, onTick }
+  const validation = useValidation(customerId, monitorsOf(selection))
   const takesLogin = passwordHosts(selection.ticked).length > 0
   return (
     <Question
@@ -26,7 +37,7 @@ export function AskServers({ found, selection: whole, monitored, onTick, onType,
       about={discovery.provider && `Its mail is at ${discovery.provider}.`}
     >
       <Obstacles discovery={discovery} settings={settings} onAllowed={renewal.searchAgain} />
-      <Answer error={serversError(selection)} {...rest}>
+      <Answer error={serversError(selection)} validation={validation} {...rest}>
         <ProposalList label="Service checks" proposals={usual} {...list} />
         <div>
           {others.length > 0 && (
@@ -42,9 +53,10 @@ export function AskServers({ found, selection: whole, monitored, onTick, onType,
             </details>
           )}
           {(takesLogin || discovery.advice.some(({ code }) => code === 'oauth_required')) && (
-            <details class="disclose">
+            <details class="disclose" open={isSecretLost || undefined}>
               <summary>Also test a login</summary>
               <div class="stack">
+                {isSecretLost && <SecretLost />}
                 <ServerAdvice discovery={discovery} />
                 <Login selection={selection} onType={onType} discovery={discovery} />
               </div>

@@ -99,15 +99,22 @@ function Whose({ found, only }: { found: Found; only: string | undefined }) {
 }
 
 const systemNameLengthMax = 100
+const monitorsMax = 500
 
 /** The monitors of a domain form one mail system, so that one cause gives one alert. */
 function ForCustomer(props: { found: Found; customerId: string }) {
   const name = [...domainOf(props.found.discovery)].slice(0, systemNameLengthMax).join('')
   const { api } = useSession()
   const path = apiUrl('/mail-systems', { customer_id: props.customerId, name })
-  const loading = useLoad(() => api.list(path, 1), path)
-  if (loading[0].state === 'ready')
-    return <Questions {...props} name={name} system={loading[0].value.items[0]} />
+  const ofDomain = apiUrl('/monitors', {
+    customer_id: props.customerId,
+    domain: domainOf(props.found.discovery),
+  })
+  const loading = useLoad(() => Promise.all([api.list(path, 1), api.list(ofDomain, monitorsMax)]), path)
+  if (loading[0].state === 'ready') {
+    const [systems, monitors] = loading[0].value
+    return <Questions {...props} name={name} system={systems.items[0]} ofDomain={monitors.items} />
+  }
   return (
     <Step at="Servers">
       <Loaded of={loading} what="the monitors">

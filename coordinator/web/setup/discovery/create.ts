@@ -1,9 +1,7 @@
 /** Creates the chosen monitors, and goes on to their first tests. */
 import { useMemo } from 'preact/hooks'
-import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
-import { fieldErrorSentence } from '../../forms/labels.ts'
 import { withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
 import type { NewMonitor } from './selection.ts'
@@ -31,18 +29,11 @@ export function useCreate(
     return [...added.values()]
   }
   return async (monitors: NewMonitor[], policyId: string | null) => {
-    const created = await send(monitors, policyId).catch((error: unknown) => Promise.reject(asText(error)))
+    const created = await send(monitors, policyId)
     dispatch({ type: 'monitors_loaded', monitors: created })
     reload()
     const params = { monitors: created.map(({ id }) => id).join(), system: guide ?? undefined }
     // Replace the history entry, so that the Back button cannot create a second set of monitors.
     location.replace(withQuery('#/monitors/new/created', params))
   }
-}
-
-/** The API names fields such as `monitors.2.target.address`, which this page does not show. */
-function asText(error: unknown): unknown {
-  if (!(error instanceof ApiError) || error.errors.length === 0) return error
-  const detail = [...new Set(error.errors.map((error) => fieldErrorSentence(error)))].join(' ')
-  return new ApiError(readProblem(error.status, { detail }))
 }

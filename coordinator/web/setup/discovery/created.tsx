@@ -2,14 +2,14 @@
 
 import { hasSetup, setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
-import { monitorHref } from '../../links.ts'
-import { Mark } from '../../parts/mark.tsx'
-import { useMonitor } from '../../state/monitors.ts'
+import { monitorHref, withQuery } from '../../links.ts'
+import { Empty, Loaded } from '../../parts/panel.tsx'
 import { useSession } from '../../state/session.tsx'
-import { evaluatedStatusMark } from '../../text/verdicts.ts'
+import { setupOutcome } from '../../text/setup.ts'
 import { ForwardGuide } from '../../views/monitors/forward-guide.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
-import { Reasons, Remedies } from '../monitors/first-mail.tsx'
+import { Reasons } from '../monitors/first-mail.tsx'
+import { NewMonitors, setupTitle, useNewMonitors } from '../monitors/new-monitors.tsx'
 import { Question, Step } from '../steps.tsx'
 
 /** The responder's instructions include the probes' domains, so locations must be assigned first. */
@@ -17,62 +17,44 @@ const needsSetup = ({ kind, decision, verdicts }: Monitor): boolean =>
   decision === 'pending' && hasSetup(kind) && (setupOf(kind) !== 'responder' || verdicts.length > 0)
 
 export function Created({ ids }: { ids: readonly string[] }) {
-  const { monitors } = useSession().state
-  const done = ids.every((id) => (monitors.get(id)?.decision ?? 'pending') !== 'pending')
-  const toSetUp = ids.flatMap((id) => monitors.get(id) ?? []).find(needsSetup)
+  return (
+    <Step at="First tests">
+      <Loaded of={useNewMonitors(ids)} what="the monitors">
+        {(monitors) => <FirstTests monitors={monitors} />}
+      </Loaded>
+    </Step>
+  )
+}
+
+function FirstTests({ monitors }: { monitors: readonly Monitor[] }) {
+  const { params } = useSession().route
+  const [first] = monitors
+  const toSetUp = monitors.find(needsSetup)
+  if (first === undefined) return <Empty title="These monitors have been deleted." />
   const next = (
-    <a class="button button-primary" href={`${monitorHref(ids[0] ?? '')}/finish?from=domain`}>
+    <a
+      class="button button-primary"
+      href={withQuery(`${monitorHref(first.id)}/finish`, { ...params, from: 'domain' })}
+    >
       Next: test the alert
     </a>
   )
   if (toSetUp !== undefined)
     return (
-      <Step at="First tests">
-        <Question title={toSetUp.kind === 'forward' ? 'Set up the forward' : 'Install the responder'}>
-          {toSetUp.kind === 'forward' ? <ForwardGuide monitor={toSetUp} /> : <Guide monitor={toSetUp} />}
-          <div class="actions waiting-for">
-            {next}
-            <Reasons monitor={toSetUp} />
-          </div>
-        </Question>
-      </Step>
-    )
-  return (
-    <Step at="First tests">
-      <Question
-        title={done ? 'All first tests passed' : 'Waiting for the first tests…'}
-        about={
-          done
-            ? 'These monitors now alert when they fail.'
-            : 'A monitor starts alerting once a test has passed. You can leave this page.'
-        }
-      >
-        <ul class="rows" aria-label="New monitors">
-          {ids.map((id) => (
-            <Row key={id} id={id} />
-          ))}
-        </ul>
-        <p class="actions">{next}</p>
-      </Question>
-    </Step>
-  )
-}
-
-function Row({ id }: { id: string }) {
-  const { monitor } = useMonitor(id)
-  if (monitor === undefined) return null
-  return (
-    <li>
-      <a href={monitorHref(id)}>{monitor.name}</a>
-      <Mark mark={evaluatedStatusMark(monitor.decision, monitor.kind)} />
-      {monitor.decision === 'pending' && (
-        <div class="stack row-detail">
-          <Reasons monitor={monitor} />
-          <div class="actions">
-            <Remedies monitor={monitor} />
-          </div>
+      <Question title={setupTitle(toSetUp)}>
+        {toSetUp.kind === 'forward' ? <ForwardGuide monitor={toSetUp} /> : <Guide monitor={toSetUp} />}
+        <div class="actions waiting-for">
+          {next}
+          <Reasons monitor={toSetUp} />
         </div>
-      )}
-    </li>
+      </Question>
+    )
+  const { title, about } = setupOutcome(monitors, 'All first tests passed')
+  const isWaiting = monitors.some(({ decision }) => decision === 'pending')
+  return (
+    <Question title={isWaiting ? 'Waiting for the first tests…' : title} about={about}>
+      <NewMonitors monitors={monitors} />
+      <p class="actions">{next}</p>
+    </Question>
   )
 }

@@ -1,15 +1,17 @@
 /** Leads through the questions between a discovery and its monitors, and keeps the answers. */
 import type { ComponentChildren } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Stack } from '../../../core/monitors/discovery/stacks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { MailSystem, Proposal } from '../../api/resources.ts'
+import type { MailSystem, Monitor, Proposal } from '../../api/resources.ts'
+import { storedInTab } from '../../browser.ts'
 import { withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
 import { ChooseAlerting } from '../monitors/who-is-alerted.tsx'
 import { Question, Step, type StepName } from '../steps.tsx'
 import type { Found } from './answer.tsx'
+import { type Answers, hasSecret, questionShown, withoutSecrets } from './answers.ts'
 import { AskAccount, AskForwardMailbox, mayAddAccount } from './ask-account.tsx'
 import { AskAddress } from './ask-address.tsx'
 import { AskDelivery, AskStack } from './ask-delivery.tsx'
@@ -28,7 +30,14 @@ import {
   type Selection,
 } from './selection.ts'
 
-type Props = { found: Found; customerId: string; name: string; system: MailSystem | undefined }
+type Props = {
+  found: Found
+  customerId: string
+  name: string
+  system: MailSystem | undefined
+  /** The customer's monitors of this domain, in any mail system. */
+  ofDomain: readonly Monitor[]
+}
 
 const stepOf: Record<QuestionName, StepName> = {
   servers: 'Servers',
@@ -40,17 +49,19 @@ const stepOf: Record<QuestionName, StepName> = {
   alerts: 'Alerts',
 }
 
-export function Questions({ found, customerId, name, system }: Props) {
+export function Questions({ found, customerId, name, system, ofDomain }: Props) {
   const { discovery, settings } = found
   const { route } = useSession()
   const existing = system?.monitors ?? []
-  // Only the user's own changes are kept, so that a renewed discovery preselects what works by then.
-  const [changed, setChanged] = useState<Record<string, boolean>>({})
-  const [typed, setTyped] = useState(() => firstInput(discovery))
-  const [stack, setStack] = useState<Stack | null>(discovery.stack)
-  const [chosenRole, chooseRole] = useState<Proposal['role'] | 'none'>()
-  // A reload loses the answers, so it starts again at the first question.
-  const [reached, setReached] = useState<readonly QuestionName[]>(['servers'])
+  const { answers, answer, forget } = useAnswers(`wizard ${customerId} ${discovery.subject}`, {
+    ticks: {},
+    typed: firstInput(discovery, ofDomain),
+    stack: discovery.stack,
+    alerting: {},
+    reached: ['servers'],
+  })
+  const { ticks, typed, stack, reached } = answers
+  const chooseRole = (role: Proposal['role'] | 'none') => answer({ role })
 
   const monitored = discovery.proposals.filter((proposal) => isMonitored(proposal, existing))
   const rights = { mayAddAccount: mayAddAccount(settings), isOperator: settings !== null }
@@ -58,18 +69,20 @@ export function Questions({ found, customerId, name, system }: Props) {
   const deliveries = offered.filter(isDelivery)
   const hasDelivery = existing.some(({ kind }) => !isService(kind))
   const recommended = recommendedOn(stack ?? discovery.stack)
-  const role = chosenRole ?? (hasDelivery ? 'none' : recommended)
+  const role = answers.role ?? (hasDelivery ? 'none' : recommended)
   const delivery = deliveries.find((one) => one.role === role)
-  const servers = offered.filter((one) => !isDelivery(one) && (changed[keyOf(one)] ?? isPreselected(one)))
+  const servers = offered.filter((one) => !isDelivery(one) && (ticks[keyOf(one)] ?? isPreselected(one)))
   const selection: Selection = { ...typed, ticked: [...(delivery ? [delivery] : []), ...servers] }
 
   const situation = { deliveries, knowsStack: discovery.stack !== null, delivery }
-  const wanted = reached.find((one) => one === route.params.ask) ?? 'servers'
+  const wanted = questionShown(answers, route.params.ask)
   // An account that has been saved is not asked for again.
-  const ask = isAsked(wanted, situation) ? wanted : questionAfter(wanted, situation)
+  const due = isAsked(wanted, situation) ? wanted : questionAfter(wanted, situation)
+  // The monitors may have been created meanwhile, by a request whose answer was lost.
+  const ask = due === 'alerts' && selection.ticked.length === 0 ? 'servers' : due
   const hrefOf = (ask: QuestionName) => withQuery('#/monitors/new/choose', { ...route.params, ask })
   const goTo = (next: QuestionName) => {
-    setReached([...new Set([...reached, ask, next])])
+    answer({ reached: [...new Set([...reached, ask, next])] })
     location.assign(hrefOf(next))
   }
   const before = questionBefore(ask, situation)
@@ -85,8 +98,14 @@ export function Questions({ found, customerId, name, system }: Props) {
   const shared = {
     found,
     selection,
-    onType: (change: Partial<Selection>) => setTyped((old) => ({ ...old, ...change })),
-    onNext: () => goTo(questionAfter(ask, situation)),
+    customerId,
+    isSecretLost: answers.isSecretLost === true && ask === answers.secretAt,
+    onType: (change: Partial<Selection>) =>
+      answer((old) => ({ typed: { ...old.typed, ...change }, ...(hasSecret(change) && { secretAt: ask }) })),
+    onNext() {
+      if (ask === answers.secretAt) answer({ isSecretLost: false })
+      goTo(questionAfter(ask, situation))
+    },
     back,
   }
   const skipDelivery = () => {
@@ -101,10 +120,10 @@ export function Questions({ found, customerId, name, system }: Props) {
       <AskServers
         {...shared}
         monitored={monitored}
-        onTick={(one, isTicked) => setChanged({ ...changed, [keyOf(one)]: isTicked })}
+        onTick={(one, isTicked) => answer({ ticks: { ...ticks, [keyOf(one)]: isTicked } })}
       />
     ),
-    stack: () => <AskStack {...shared} stack={stack} onChoose={setStack} />,
+    stack: () => <AskStack {...shared} stack={stack} onChoose={(stack) => answer({ stack })} />,
     delivery: () => (
       <AskDelivery
         {...shared}
@@ -117,7 +136,7 @@ export function Questions({ found, customerId, name, system }: Props) {
     ),
     account: () => <AskAccount {...shared} onSkip={skipDelivery} />,
     'forward-mailbox': () => <AskForwardMailbox {...shared} />,
-    address: () => <AskAddress {...shared} customerId={customerId} onChoose={chooseRole} />,
+    address: () => <AskAddress {...shared} onChoose={chooseRole} />,
     alerts: () => (
       <Question title={`Who is alerted about ${domainOf(discovery)}?`}>
         <ChooseAlerting
@@ -125,7 +144,9 @@ export function Questions({ found, customerId, name, system }: Props) {
           policyId={existing[0]?.escalation_policy_id ?? null}
           submit="Create monitors"
           beside={back}
-          onChosen={(policyId) => create(monitorsOf(selection), policyId)}
+          alerting={answers.alerting}
+          onChange={(change) => answer((old) => ({ alerting: { ...old.alerting, ...change } }))}
+          onChosen={(policyId) => create(monitorsOf(selection), policyId).then(forget)}
         />
       </Question>
     ),
@@ -135,6 +156,18 @@ export function Questions({ found, customerId, name, system }: Props) {
       {questions[ask]()}
     </Step>
   )
+}
+
+/** They last as long as the browser's tab, or until the monitors are created. */
+function useAnswers(item: string, first: Answers) {
+  const [answers, setAnswers] = useState<Answers>(() => JSON.parse(storedInTab.read(item) ?? 'null') ?? first)
+  useLayoutEffect(() => storedInTab.write(item, JSON.stringify(withoutSecrets(answers))), [answers])
+  return {
+    answers,
+    answer: (change: Partial<Answers> | ((old: Answers) => Partial<Answers>)) =>
+      setAnswers((old) => ({ ...old, ...(typeof change === 'function' ? change(old) : change) })),
+    forget: () => storedInTab.write(item, null),
+  }
 }
 
 const forwardGuideFor = (stack: Stack | null): string =>

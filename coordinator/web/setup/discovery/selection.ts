@@ -30,10 +30,21 @@ export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> &
 export const domainOf = ({ subject }: Pick<Discovery, 'subject'>): string =>
   inUnicode(subject.slice(subject.lastIndexOf('@') + 1))
 
-export const firstInput = (discovery: Pick<Discovery, 'subject'>): Omit<Selection, 'ticked'> => ({
+/** An address that is forwarded cannot also be answered by a responder, so each test gets its own. */
+function freeAddress(domain: string, monitors: readonly Pick<Monitor, 'target'>[]): string {
+  const taken = new Set(monitors.map(({ target }) => inUnicode(target.address ?? '').toLowerCase()))
+  let address = `scout@${domain}`
+  for (let count = 2; taken.has(address); count++) address = `scout${count}@${domain}`
+  return address
+}
+
+export const firstInput = (
+  discovery: Pick<Discovery, 'subject'>,
+  monitors: readonly Pick<Monitor, 'target'>[] = [],
+): Omit<Selection, 'ticked'> => ({
   preset: 'quick',
   password: '',
-  testAddress: `scout@${domainOf(discovery)}`,
+  testAddress: freeAddress(domainOf(discovery), monitors),
   mailboxAddress: discovery.subject.includes('@') ? discovery.subject : '',
   oauth: { tenant: domainOf(discovery), client_id: '', client_secret: '' },
 })

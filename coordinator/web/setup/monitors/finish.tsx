@@ -1,13 +1,16 @@
 /** The last step of "Add monitor": proof that alerts arrive, a way back in, and a heartbeat. */
 import { SetPassword } from '../../account/set-password.tsx'
 import type { Monitor } from '../../api/resources.ts'
-import { monitorHref, overviewHref } from '../../links.ts'
+import { monitorHref, overviewHref, withQuery } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
+import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { setupOutcome } from '../../text/setup.ts'
 import { Recipients } from '../../views/incidents/escalation.tsx'
 import { HeartbeatForm } from '../settings/heartbeat.tsx'
 import { Question, Step } from '../steps.tsx'
+import { NewMonitors, useNewMonitors } from './new-monitors.tsx'
 
 const outcomes = {
   alert: 'The test alert arrived',
@@ -68,28 +71,40 @@ function Task({ monitor }: { monitor: Monitor }) {
         <HeartbeatForm settings={settings.value} onDone={done('heartbeat')} beside={skip('heartbeat')} />
       </Question>
     )
+  return <Outcome ids={params.monitors?.split(',') ?? [monitor.id]} />
+}
+
+function Outcome({ ids }: { ids: readonly string[] }) {
+  const { params } = useSession().route
   return (
-    <Question title="The setup is complete">
-      {Object.entries(outcomes).map(
-        ([task, word]) =>
-          params[task] === 'done' && (
-            <Mark key={task} mark={{ tone: 'good', shape: 'check', word, meaning: '' }} />
-          ),
+    <Loaded of={useNewMonitors(ids)} what="the monitors">
+      {(monitors) => (
+        <Question {...setupOutcome(monitors, 'The setup is complete')}>
+          <NewMonitors monitors={monitors} />
+          {Object.entries(outcomes).map(
+            ([task, word]) =>
+              params[task] === 'done' && (
+                <Mark key={task} mark={{ tone: 'good', shape: 'check', word, meaning: '' }} />
+              ),
+          )}
+          <p class="actions">
+            <a class="button button-primary" href={overviewHref}>
+              Go to overview
+            </a>
+          </p>
+        </Question>
       )}
-      <p class="actions">
-        <a class="button button-primary" href={overviewHref}>
-          Go to overview
-        </a>
-      </p>
-    </Question>
+    </Loaded>
   )
 }
 
 function NoPolicy({ monitor }: { monitor: Monitor }) {
+  const { params } = useSession().route
   if (monitor.alerts_team) return <p>Only the team is alerted. Each of its contacts has a test button.</p>
   return (
     <p>
-      Nobody is alerted yet. <a href={`${monitorHref(monitor.id)}/woken`}>Choose who is alerted</a>.
+      Nobody is alerted yet.{' '}
+      <a href={withQuery(`${monitorHref(monitor.id)}/woken`, params)}>Choose who is alerted</a>.
     </p>
   )
 }

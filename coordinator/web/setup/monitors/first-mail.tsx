@@ -17,6 +17,7 @@ import { Progress, Step } from '../steps.tsx'
 
 export function FirstMail({ monitor }: { monitor: Monitor }) {
   const { id, kind, decision, verdicts } = monitor
+  const { params } = useSession().route
   const done = decision !== 'pending'
   return (
     <Step at="First test">
@@ -24,8 +25,11 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
         {done ? <p>{timeToAlertSentence(monitor)}</p> : <Reasons monitor={monitor} />}
         <div class="actions">
           {!done && <Remedies monitor={monitor} />}
-          <a class={done ? 'button button-primary' : 'button'} href={`${monitorHref(id)}/finish`}>
-            Next: test the alert
+          <a
+            class={done ? 'button button-primary' : 'button'}
+            href={withQuery(`${monitorHref(id)}/finish`, params)}
+          >
+            {params.alert ? 'Next' : 'Next: test the alert'}
           </a>
         </div>
       </Progress>

@@ -1,12 +1,13 @@
 /** Chooses who is alerted about new monitors, and creates a contact and a policy if needed. */
 import type { ComponentChildren } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
-import type { Contact, EscalationPolicy, Monitor } from '../../api/resources.ts'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { Contact, Destination, EscalationPolicy, Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
 import { blankDestination, DestinationFields } from '../../forms/destination-fields.tsx'
 import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
+import { Form, useForm } from '../../forms/form.tsx'
+import { type Values, valueAt } from '../../forms/values.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { useShowSecrets } from '../../parts/new-secrets.tsx'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
@@ -14,11 +15,13 @@ import { Select } from '../../parts/select.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import { Step } from '../steps.tsx'
+import type { Alerting } from '../discovery/answers.ts'
+import { Question, Step } from '../steps.tsx'
 
 /** The third step of adding a monitor by hand. */
 export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
   const { api, route, dispatch } = useSession()
+  const [alerting, setAlerting] = useState<Alerting>({})
   const assignPolicy = async (policyId: string | null) => {
     const changed = await api.send('PATCH', apiUrl('/monitors/:id', { id }), {
       escalation_policy_id: policyId,
@@ -28,19 +31,23 @@ export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id 
   }
   return (
     <Step at="Alerts" isByHand>
-      <div class="panel stack">
+      <Question title="Who is alerted?">
         <ChooseAlerting
           customerId={customer_id}
           policyId={escalation_policy_id}
           submit="Next"
+          alerting={alerting}
+          onChange={(change) => setAlerting((old) => ({ ...old, ...change }))}
           onChosen={assignPolicy}
         />
-      </div>
+      </Question>
     </Step>
   )
 }
 
 type Props = {
+  alerting: Alerting
+  onChange: (change: Alerting) => void
   customerId: string
   policyId: string | null
   submit: string
@@ -64,9 +71,11 @@ export function ChooseAlerting(props: Props) {
 }
 
 function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact[] }) {
-  const { customerId: customer_id, policyId, submit, beside, onChosen, policies, contacts } = props
+  const { customerId: customer_id, policyId, alerting, submit, beside, onChange, onChosen } = props
   const { api, hasSmsGateway, reload } = useSession()
   const showSecrets = useShowSecrets()
+  const [contacts, setContacts] = useState(props.contacts)
+  const [policies, setPolicies] = useState(props.policies)
   const hasOwnPolicy = (contact: Contact) =>
     policies.some(({ steps }) => steps.flatMap((step) => step.contact_ids).join() === contact.id)
   const options = [
@@ -75,59 +84,101 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
     { id: 'new', name: 'New contact' },
     { id: '', name: 'No one (dashboard only)' },
   ]
-  const [chosen, choose] = useState(policyId ?? options[0]?.id)
+  const chosen = options.find(({ id }) => id === alerting.chosen)?.id ?? policyId ?? options[0]?.id
   const idempotencyKey = useMemo(browser.randomId, [])
-  const firstDestination = useMemo(() => withRandomTopic(blankDestination(hasSmsGateway)), [])
-  const createPolicyFor = async (contact: Contact) => {
-    const policy = {
-      customer_id,
-      name: contact.name,
-      steps: [{ after_s: 0, contact_ids: [contact.id] }],
-      repeat_until_acknowledged: true,
-    }
-    await onChosen((await api.send('POST', '/escalation-policies', policy, idempotencyKey + contact.id)).id)
+  // Whatever is created becomes the choice, so that another attempt does not create it again.
+  const goOnWith = async (contact: Contact | undefined) => {
+    if (contact === undefined) return await onChosen(chosen || null)
+    const steps = [{ after_s: 0, contact_ids: [contact.id] }]
+    const body = { customer_id, name: contact.name, steps, repeat_until_acknowledged: true }
+    const policy = await api.send('POST', '/escalation-policies', body, idempotencyKey + contact.id)
+    setPolicies([...policies, policy])
+    onChange({ chosen: policy.id })
+    await onChosen(policy.id)
   }
+  const [doing, goOn] = useAction(() => goOnWith(contacts.find(({ id }) => id === chosen)).finally(reload))
+  const button = useRef<HTMLButtonElement>(null)
+  const [created, setCreated] = useState<Contact>()
+  // The form is gone by then, and with it the keyboard's place.
+  useLayoutEffect(() => {
+    if (created === undefined) return
+    button.current?.focus()
+    goOn()
+  }, [created])
   const onCreated = (contact: Contact) => {
     showSecrets(contact.methods)
-    return createPolicyFor(contact).finally(reload)
+    setContacts([...contacts, contact])
+    onChange({ chosen: contact.id, name: undefined, destination: undefined, secrets: {} })
+    setCreated(contact)
   }
-  const contact = contacts.find((one) => one.id === chosen)
-  const [doing, goOn] = useAction(() => (contact ? createPolicyFor(contact) : onChosen(chosen || null)))
+  const onSubmit = (event: Event) => {
+    event.preventDefault()
+    goOn()
+  }
+  const { name = contacts.length === 0 ? 'Administrator' : undefined, destination, secrets } = alerting
   return (
     <>
       <div class="fields">
-        <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
+        <Select
+          label="Send alerts to"
+          options={options}
+          value={chosen}
+          onChange={(chosen) => onChange({ chosen })}
+        />
       </div>
       {chosen === 'new' ? (
         <Form
           request="POST /contacts"
           initial={{
             customer_id,
-            ...(contacts.length === 0 && { name: 'Administrator' }),
-            methods: [firstDestination],
+            name,
+            methods: [{ ...withRandomTopic(destination ?? blankDestination(hasSmsGateway)), ...secrets }],
           }}
           submit={submit}
           onDone={onCreated}
           beside={beside}
         >
-          <Field name="name" label="Contact name" />
-          <DestinationFields name="methods.0" />
+          <ContactFields onChange={onChange} />
         </Form>
       ) : (
-        <div class="actions">
-          <button type="button" class="button button-primary" onClick={goOn}>
+        <form class="actions" onSubmit={onSubmit}>
+          <button
+            type="submit"
+            ref={button}
+            class="button button-primary"
+            aria-disabled={doing.state === 'busy'}
+          >
             {submit}
           </button>
           {beside}
           <ActionError of={[doing]} />
-        </div>
+        </form>
       )}
     </>
   )
 }
 
+function ContactFields({ onChange }: Pick<Props, 'onChange'>) {
+  const { forms, values } = useForm()
+  useLayoutEffect(() => {
+    const typed = valueAt(values, 'methods.0') as Pick<Destination, 'kind'>
+    const { fields } = forms.channels[typed.kind]
+    const part = (isSecret: boolean) =>
+      Object.fromEntries(
+        Object.entries(typed).filter(([name]) => (fields[name]?.secret ?? false) === isSecret),
+      )
+    onChange({ name: values.name, destination: part(false), secrets: part(true) })
+  }, [values])
+  return (
+    <>
+      <Field name="name" label="Contact name" />
+      <DestinationFields name="methods.0" />
+    </>
+  )
+}
+
 /** Anybody who guesses a public topic can read its alerts. */
-const withRandomTopic = (destination: { kind: string }) =>
+const withRandomTopic = (destination: Values) =>
   destination.kind === 'ntfy'
     ? { ...destination, address: `https://ntfy.sh/mailscout-${browser.randomId().slice(0, 20)}` }
     : destination
