@@ -236,7 +236,11 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await isAt('Who is alerted')
     await page.route('**/v1/mail-systems', (route) => route.fulfill({ status: 409, json: {} }), { times: 1 })
     await retype('Contact name', 'Ann')
+    await ann.see('Phone number must not be empty')
+    await page.reload()
+    await retype('Phone number', '+61491570157')
     await ann.isRefused('try again')
+    expect(await page.locator(':focus').innerText()).toBe('Create monitors')
     await page.reload()
     await isAt('Who is alerted')
     await enterOn('Create monitors', 'first tests')
@@ -252,6 +256,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.look('wizard-unfinished')
     await tabTo(page.getByRole('link', { name: 'Install the responder' }))
     await api.admin`update monitor_states set decision = 'up'`
+    await page.reload()
     await isAt('The setup is complete')
   })
 

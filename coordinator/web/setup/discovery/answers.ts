@@ -16,7 +16,7 @@ export type Answers = {
   role?: Proposal['role'] | 'none'
   alerting: Alerting
   reached: readonly QuestionName[]
-  /** Where a secret was typed last. */
+  /** The first question at which a secret was typed. */
   secretAt?: QuestionName | undefined
   /** That secret is gone, and has not been asked for again. */
   isSecretLost?: boolean

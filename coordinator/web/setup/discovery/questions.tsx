@@ -61,7 +61,12 @@ export function Questions({ found, customerId, name, system, ofDomain }: Props) 
     reached: ['servers'],
   })
   const { ticks, typed, stack, reached } = answers
-  const chooseRole = (role: Proposal['role'] | 'none') => answer({ role })
+  // Of the delivery tests, only a mailbox check asks for the password.
+  const chooseRole = (role: Proposal['role'] | 'none') =>
+    answer({
+      role,
+      ...(role !== 'mailbox' && role !== 'two_way' && answers.secretAt && { secretAt: 'servers' }),
+    })
 
   const monitored = discovery.proposals.filter((proposal) => isMonitored(proposal, existing))
   const rights = { mayAddAccount: mayAddAccount(settings), isOperator: settings !== null }
@@ -101,7 +106,10 @@ export function Questions({ found, customerId, name, system, ofDomain }: Props) 
     customerId,
     isSecretLost: answers.isSecretLost === true && ask === answers.secretAt,
     onType: (change: Partial<Selection>) =>
-      answer((old) => ({ typed: { ...old.typed, ...change }, ...(hasSecret(change) && { secretAt: ask }) })),
+      answer((old) => ({
+        typed: { ...old.typed, ...change },
+        ...(hasSecret(change) && old.secretAt !== 'servers' && { secretAt: ask }),
+      })),
     onNext() {
       if (ask === answers.secretAt) answer({ isSecretLost: false })
       goTo(questionAfter(ask, situation))
