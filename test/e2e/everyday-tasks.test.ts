@@ -147,6 +147,9 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
       { hours: { from: '22:00', to: '07:00' }, name: 'Nights: Bob' },
     ])
     expect(schedules.filter(({ on_call }) => on_call !== null)).toHaveLength(1)
+    await openAlerts()
+    const nights = ann.page.locator('.paged-contact', { hasText: 'Nights: Bob' })
+    expect(await nights.innerText()).toMatch(/\nBob\s.*\+61491570157/s)
   })
 
   test('edits of a schedule outlast an override, which is entered in its time zone', async () => {
@@ -178,7 +181,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     await ann.open('Time zone')
     await ann.fill({ 'First day': new Date(host.now.wallMs + 25 * 86_400_000).toISOString().slice(0, 10) })
     await ann.press('Save')
-    expect(await dialog().innerText()).toContain('Nobody is on call')
+    expect(await dialog().innerText()).toContain('nobody on call')
     await ann.look('schedule-gap')
     await ann.press('Keep editing')
   })

@@ -35,11 +35,13 @@ export function gapBeforeFirstDay(before: Rotation | null, after: Edited, nowMs:
   if (gap === undefined) return null
   const lengthMs = firstMs - gap.start_ms
   const length = lengthMs < 2 * dayMs ? howLong(lengthMs) : `${Math.round(lengthMs / dayMs)} days`
-  return `for ${length}, until ${timeIn(time_zone, firstMs)}`
+  return `${length}, until ${timeIn(time_zone, firstMs)}`
 }
 
 export function firstDayCosts(before: Rotation, after: Edited, nowMs: number): Cost[] {
   const gap = after.start_date > before.start_date ? gapBeforeFirstDay(before, after, nowMs) : null
-  const was = gapBeforeFirstDay(null, before, nowMs) ?? 'never'
-  return gap === null ? [] : [{ what: 'Nobody is on call before the first day', before: was, after: gap }]
+  const was = gapBeforeFirstDay(null, before, nowMs) ?? 'none'
+  return gap === null
+    ? []
+    : [{ what: 'Time with nobody on call, before the first day', before: was, after: gap }]
 }

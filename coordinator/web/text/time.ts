@@ -71,7 +71,8 @@ export function moment(time: string | number | null | undefined, nowMs: number, 
 /** `22 Nov 2026 03:12`, on the clocks of an IANA time zone. */
 export function timeIn(timeZone: string, time: string | number): string {
   const date = new Date(timeOf(time) + offsetMs(timeZone, timeOf(time)))
-  return `${date.getUTCDate()} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()} ${date.toJSON().slice(-13, -8)}`
+  const day = `${date.getUTCDate()} ${months[date.getUTCMonth()]} ${date.getUTCFullYear()}`
+  return `${day} ${two(date.getUTCHours())}:${two(date.getUTCMinutes())}`
 }
 
 /** `12 s ago`, in one unit. A time slightly in the future is `just now`, because clocks differ. */

@@ -385,6 +385,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/monitors/{id}/test',
       'POST /v1/monitors/preset',
       'POST /v1/monitors/preview',
+      'POST /v1/monitors/validation',
       ...['monitors', 'customers'].flatMap((what) => [
         `POST /v1/${what}/{id}/pause`,
         `POST /v1/${what}/{id}/resume`,

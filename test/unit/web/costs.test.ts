@@ -168,7 +168,7 @@ describe('on Wednesday, 25 November, a weekly rotation', () => {
     handover_time: '09:00',
     hours: null,
   }
-  const gap = (text: string) => [`Nobody is on call before the first day: never > for ${text} 2026 09:00`]
+  const gap = (text: string) => [`Time with nobody on call, before the first day: none > ${text} 2026 09:00`]
 
   test.each([
     [{ start_date: '2026-12-25' }, gap('25 days, until 25 Dec')],
@@ -183,6 +183,6 @@ describe('on Wednesday, 25 November, a weekly rotation', () => {
 
   test('that is new has nobody until its first day', () =>
     expect(gapBeforeFirstDay(null, { ...rota, start_date: '2026-11-26' }, nowMs)).toMatch(
-      /^for 1 d, until 26 Nov/,
+      /^1 d, until 26 Nov/,
     ))
 })

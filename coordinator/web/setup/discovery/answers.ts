@@ -5,7 +5,7 @@ import type { Values } from '../../forms/values.ts'
 import { type QuestionName, questionNames } from './order.ts'
 import type { Selection } from './selection.ts'
 
-/** Who is alerted, as far as it is chosen or typed. A new contact's secrets are apart from its other fields. */
+/** Who is alerted, as far as it is chosen or typed. `secrets` has the secret fields of `destination`. */
 export type Alerting = { chosen?: string; name?: unknown; destination?: Values | undefined; secrets?: Values }
 
 export type Answers = {

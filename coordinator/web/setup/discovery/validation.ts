@@ -1,4 +1,4 @@
-/** Has the coordinator check the monitors that an answer affects, so that an error appears at its question. */
+/** Validates the monitors that an answer affects, so that an error appears at its question. */
 import { useState } from 'preact/hooks'
 import { ApiError } from '../../api/problem.ts'
 import type { FieldError } from '../../api/resources.ts'

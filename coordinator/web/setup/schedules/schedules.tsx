@@ -110,7 +110,7 @@ function FirstDayGap({ isNew }: { isNew: boolean }) {
   const { before, values } = useForm()
   const stored = isNew ? null : (before as Schedule)
   const gap = gapBeforeFirstDay(stored, { ...(values as Schedule), ...atOnceFor(values) }, useNow())
-  return gap && <p class="notice tone-warn field-wide">With this first day, nobody is on call {gap}.</p>
+  return gap && <p class="notice tone-warn field-wide">With this first day, nobody is on call for {gap}.</p>
 }
 
 const parts = optionsFrom({
