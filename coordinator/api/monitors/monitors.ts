@@ -1,4 +1,4 @@
-import type { Static } from 'typebox'
+import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { accessOf } from '../../../common/wire/assignment.ts'
 import {
@@ -21,6 +21,7 @@ import {
   removeMonitor,
   requireUnpaused,
   testMonitor,
+  validateMonitor,
 } from '../../manage/monitors/monitors.ts'
 import { changeWithSameLogins, findSameLogins } from '../../manage/monitors/same-login.ts'
 import { listTimeChanges } from '../../store/access/audit-log.ts'
@@ -94,6 +95,19 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   }
   app.post('/monitors/preset', { config: { needs: 'write' }, schema: preset }, (request, reply) =>
     change(context, { request, reply }, (tx) => applyPreset(tx, request.identity, request.body)),
+  )
+  const validation = {
+    tags: ['monitors'],
+    operationId: 'validateMonitor',
+    summary: 'Check the settings of a new monitor',
+    description: 'Invalid settings get the errors that creating the monitor would. Nothing is saved.',
+    body: NewMonitor,
+    response: { 204: Type.Null() },
+  }
+  app.post('/monitors/validation', { config: { needs: 'write' }, schema: validation }, (request, reply) =>
+    change(context, { request, reply: reply.code(204) }, (tx) =>
+      validateMonitor(tx, request.identity, request.body),
+    ),
   )
   const changes = {
     operationId: 'listTimeToAlertChanges',
