@@ -4,12 +4,14 @@
  */
 import { warnFromMs } from './certificate-warning.ts'
 import type { Certificate } from './dialogue/certificate.ts'
+import { Talk } from './dialogue/talk.ts'
 import { isVerified, type MailServer, smtpTlsOf } from './dialogue/tls-policy.ts'
 import { hourMs, minuteMs } from './durations.ts'
 import { ImapSession } from './imap/session.ts'
 import { type Runtime, sleep } from './runtime.ts'
 import { SmtpDialogue } from './smtp/dialogue.ts'
 import { type MailResolver, resolveHost } from './smtp/mx.ts'
+import { SmtpReplyParser } from './smtp/reply.ts'
 import { atHosts, machineName } from './smtp/submit.ts'
 import type { HostsOptions } from './smtp/try-hosts.ts'
 import type { AccountCertificate } from './wire/results.ts'
@@ -82,12 +84,20 @@ async function readCertificate(server: WatchedServer, runtime: Runtime, signal: 
       const dialogue = new SmtpDialogue({ ...options, ...turn, heloName: machineName(), verify: false })
       return await dialogue.talk.run(() => dialogue.open().then(() => dialogue.talk.report))
     }
+    if (protocol === 'https') {
+      // A web server ignores an empty line before a request (RFC 9112 §2.2), and nothing is read from it.
+      const talk = new Talk(
+        { createParser: () => new SmtpReplyParser(), goodbye: '' },
+        { ...options, ...turn },
+      )
+      return await talk.run(async () => {
+        await talk.connect()
+        await talk.secure(false)
+        return talk.report
+      })
+    }
     const session = new ImapSession({ ...options, ...turn }, undefined)
-    const { talk } = session
-    // A web server gets no request: the handshake is enough.
-    const open = () =>
-      protocol === 'imap' ? session.open(server.tls, false) : talk.connect().then(() => talk.secure(false))
-    return await talk.run(() => open().then(() => talk.report))
+    return await session.talk.run(() => session.open(server.tls, false).then(() => session.talk.report))
   })
   if (report.tls?.certificate === undefined) return undefined
   // Without the account's CA, the reason why it is not trusted would be wrong.

@@ -38,9 +38,10 @@ export function gapBeforeFirstDay(before: Rotation | null, after: Edited, nowMs:
   return `${length}, until ${timeIn(time_zone, firstMs)}`
 }
 
-export function firstDayCosts(before: Rotation, after: Edited, nowMs: number): Cost[] {
-  const gap = after.start_date > before.start_date ? gapBeforeFirstDay(before, after, nowMs) : null
-  const was = gapBeforeFirstDay(null, before, nowMs) ?? 'none'
+export function firstDayCosts(before: Rotation | null, after: Edited, nowMs: number): Cost[] {
+  const gap =
+    before === null || after.start_date > before.start_date ? gapBeforeFirstDay(before, after, nowMs) : null
+  const was = before === null ? 'no schedule' : (gapBeforeFirstDay(null, before, nowMs) ?? 'none')
   return gap === null
     ? []
     : [{ what: 'Time with nobody on call, before the first day', before: was, after: gap }]

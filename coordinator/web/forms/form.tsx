@@ -110,11 +110,16 @@ function Ready<R extends ApiRequest, T>({
     edit.forget(field)
     set(field, undefined)
   }
+  const isUnsaved = useReloadGuard()
+  const done = (answer: T) => {
+    isUnsaved.current = false
+    return onDone(answer)
+  }
   const patch = async (path: string, body: Values): Promise<unknown> => {
     const outcome = await saveChanges<T>(api, { path, schema }, edit.seen.current, body)
     if ('saved' in outcome) {
       edit.takeSaved(outcome.saved as object, values)
-      return await onDone(outcome.saved)
+      return await done(outcome.saved)
     }
     edit.takeTheirs(outcome.theirs)
     // Some fields keep the text as it was typed, so they are mounted again.
@@ -125,9 +130,7 @@ function Ready<R extends ApiRequest, T>({
     const body = (await prepare?.(typed, values)) ?? typed
     if (method === 'PATCH' && !sendInstead) await patch(path, body)
     else
-      await onDone(
-        await (sendInstead?.(body as BodyOf<R>) ?? api.send<T>(method, path, body, idempotencyKey)),
-      )
+      await done(await (sendInstead?.(body as BodyOf<R>) ?? api.send<T>(method, path, body, idempotencyKey)))
   }
   const send = async (event: Event) => {
     event.preventDefault()
@@ -164,7 +167,14 @@ function Ready<R extends ApiRequest, T>({
     setBusy(false)
   }
   const form = (
-    <form class="form" ref={element} onSubmit={send}>
+    <form
+      class="form"
+      ref={element}
+      onSubmit={send}
+      onInput={() => {
+        isUnsaved.current = method !== 'GET'
+      }}
+    >
       <fieldset key={conflicts} class="fields" disabled={!mayAct}>
         <FormContext value={{ forms, schema, before, values, errors, set, drop, setWaiting, showModal }}>
           {children}
@@ -191,6 +201,17 @@ function Ready<R extends ApiRequest, T>({
       {modal}
     </>
   )
+}
+
+/** While it is set, the browser asks before a reload. Storing the input instead would store passwords. */
+function useReloadGuard() {
+  const isUnsaved = useRef(false)
+  useEffect(() => {
+    const ask = (event: Event) => isUnsaved.current && event.preventDefault()
+    addEventListener('beforeunload', ask)
+    return () => removeEventListener('beforeunload', ask)
+  }, [])
+  return isUnsaved
 }
 
 type AskProps = { costs: readonly Cost[]; onSave: () => Promise<void>; onClose: () => void }

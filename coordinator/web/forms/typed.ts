@@ -24,7 +24,7 @@ export const count: Notation = {
   write: String,
   read(typed) {
     const text = typed.normalize('NFKC').trim()
-    return /^(\d+|\d{1,3}([ ,.']\d{3})+)$/.test(text) ? Number(text.replace(/\D/g, '')) : typed
+    return /^(\d+|[1-9]\d{0,2}([ ,.'])\d{3}(\2\d{3})*)$/.test(text) ? Number(text.replace(/\D/g, '')) : typed
   },
 }
 

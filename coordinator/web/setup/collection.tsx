@@ -45,6 +45,7 @@ export type Collection<T extends Item> = {
   check?: (values: Values) => FieldError[]
   /** What an edit makes worse for alerts. `after` is the item as it would be saved. */
   costs?: (before: T, after: T, session: Session) => Promise<Cost[]> | Cost[]
+  costsOfNew?: (item: T, session: Session) => Cost[]
   /** Creates what the request depends on, and returns the body to send. */
   prepare?: (body: Values, values: Values, customerId: string, session: Session) => Promise<Values>
   Summary: ComponentType<{ item: T }>
@@ -166,6 +167,7 @@ function New<T extends Item>({ of }: Of<T>) {
         request={`POST /${of.path}`}
         initial={{ customer_id, ...of.blank(session.route.params, now, session) }}
         check={of.check}
+        costs={(body) => of.costsOfNew?.(body as T, session) ?? []}
         prepare={prepare && ((body, values) => prepare(body, values, customer_id ?? '', session))}
         submit={`Add ${of.one}`}
         onDone={onDone}
@@ -258,7 +260,6 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     reloadAll()
     if (!of.Extra && !of.Layout) return location.assign(backHref)
     setSaved(true)
-    // The form is remounted, which would otherwise lose the focus.
     status.current?.focus()
     reload()
   }

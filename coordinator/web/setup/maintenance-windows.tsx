@@ -32,10 +32,7 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
     `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${coveredText(item)}`,
   fixed: { is: ({ by_operator }) => by_operator, Notice: OfOperator },
   DeleteWarning: () => (
-    <p>
-      If the window is active, it ends now and alerting resumes for monitors that are down. Past maintenance
-      stays excluded from uptime.
-    </p>
+    <p>If the window is active, it ends now. Past maintenance stays excluded from uptime.</p>
   ),
 }
 

@@ -59,7 +59,7 @@ test('a contact who got the alerts about Mailscout goes from the warning that th
   const { id } = await story.ask('POST', 'contacts', { customer_id: ownCustomerId, name: 'Quenby', methods })
   await (story.context.settings as InstallationSettings).load(story.api.database.system)
   await beginProblem(story, 'inbox')
-  expect(await after(story, 12)).toContain('FAILING email of the operator')
+  expect(await after(story, 12)).toContain('FAILING e-mail of the operator')
   await endProblem(story, 'inbox')
   await after(story, 3)
   await story.ask('DELETE', `contacts/${id}`)

@@ -92,5 +92,5 @@ test('that of an SMS gateway with its own URL is read without a request', async 
     .poll(watch.seen)
     .toMatchObject([{ account: 'gateway', certificate: { subject: 'kannel.example' } }])
   await watch.stop()
-  expect(server.received).toEqual([])
+  expect(server.received.join('')).toBe('')
 })

@@ -252,7 +252,7 @@ test('a destination that returns 410 is disabled, another destination is notifie
   await settled()
   expect(providers.of('ntfy').map(({ body }) => body.title)).toEqual([
     'DOWN: Mail of Example (customer.example) - mail accepted, not back',
-    'DESTINATION DISABLED: slack of Alice',
+    'DESTINATION DISABLED: Slack of Alice',
   ])
   const slack = async () => (await api.operator('GET', `/v1/contacts/${contact.id}`)).body.methods[0]
   expect(await slack()).toMatchObject({
@@ -261,7 +261,7 @@ test('a destination that returns 410 is disabled, another destination is notifie
   })
   const { body: readiness } = await api.operator('GET', '/v1/readiness')
   expect(readiness.items.find(({ id }: Json) => id === 'destinations').finding).toContain(
-    'slack of Alice (disabled)',
+    'Slack of Alice (disabled)',
   )
 
   const tested = await api.operator('POST', '/v1/test-messages', {

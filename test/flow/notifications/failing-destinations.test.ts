@@ -138,7 +138,7 @@ test('dead destinations flood nobody, and affect no other customer at the same a
   )
   reject('teams')
   await monthly()
-  expect([reportsBy('discord'), (await other.method()).notice]).toEqual([['teams of Alice'], null])
+  expect([reportsBy('discord'), (await other.method()).notice]).toEqual([['Teams of Alice'], null])
   providers.reset()
   await sendTest()
   expect((await method()).notice).toBeNull()
@@ -162,7 +162,7 @@ test("a lost monthly test of the operator's is reported at once", async () => {
   await configure({ operator_destinations: [{ ...teams, monthly_test: true }, discord] })
   reject('teams')
   await (await customerWith([ntfy])).monthly()
-  expect([reportsBy('discord'), reportsBy('teams')]).toEqual([['teams of the operator'], []])
+  expect([reportsBy('discord'), reportsBy('teams')]).toEqual([['Teams of the operator'], []])
   expect((await readiness()).finding).toContain('Teams of the operator (keeps failing: 400 no)')
 })
 
@@ -173,7 +173,7 @@ test('an SMS that is accepted but not delivered counts as failed', async () => {
   const [sent] = await api.admin`select id from pages where kind = 'test'`
   await takeReceipt(context, sent?.id, 'sms', { delivery: 'failed', said: 'unknown subscriber' })
   await sendAll()
-  expect(reportsBy('ntfy')).toEqual(['sms of Alice'])
+  expect(reportsBy('ntfy')).toEqual(['SMS of Alice'])
 })
 
 test('a dead number stays failing while its next receipt is late, until one reports delivery', async () => {

@@ -44,7 +44,7 @@ test('released queries list what they did, and each owner sees only its own', as
   })
   const [destination] = await listed(operator, 'about=destinations')
   expect(destination).toMatchObject({
-    name: 'slack of Alice',
+    name: 'Slack of Alice',
     customer_name: 'Acme',
     contact_id: expect.any(String),
   })
@@ -107,7 +107,7 @@ test('an end that is no repair says so, and the history stays', async () => {
   })
   await story.admin`update probes set retired_at = now() where region = 'sa'`
   expect(await story.until(3 * 60)).toEqual([
-    expect.stringMatching(/^2:00 Alice: CLEARED teams of Alice: it was removed\. Was: /),
+    expect.stringMatching(/^2:00 Alice: CLEARED Teams of Alice: it was removed\. Was: /),
     expect.stringMatching(/^2:00 operator: CLEARED Probe sa-1: the probe was retired\. Was: /),
   ])
   await tidyUp(story.api.database.system)

@@ -47,8 +47,8 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
   expect(headlines(ends)).toEqual([
     'Alice: CLEARED Mail (acme.example)',
     'Alice: CLEARED mx1',
-    'Alice: CLEARED slack of Alice',
-    'Alice: CLEARED teams of Alice',
+    'Alice: CLEARED Slack of Alice',
+    'Alice: CLEARED Teams of Alice',
     'operator: CLEARED Probe sa-1',
     'operator: CLEARED Probe sa-1',
     'operator: CLEARED Probe sa-1',

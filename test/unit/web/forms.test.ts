@@ -134,3 +134,7 @@ test('a file that has changed is no lost connection', async () => {
   const file = Object.assign(new File([], 'list.csv'), { arrayBuffer: () => Promise.reject(new Error()) })
   await expect(bytesOf(file)).rejects.toThrow('list.csv has changed, or cannot be read. Choose it again.')
 })
+
+test.each(['0.500', '1,000.000'])('%j is a fraction, whose digits are not joined', (text) =>
+  expect(count.read(text)).toBe(text),
+)

@@ -128,13 +128,16 @@ function readOptionalContact(
   }
 }
 
+/** An entry in a list of addresses: `Cy <cy@acme.example>`, or a word. */
+const namedOrBare = /(?:"[^"]*"|[^"<>,;@])*<[^<>]*>|[^\s,;]+/g
+
 /** The `contact` column holds a name or, without Contact email and Contact phone, an address or number. */
 function readContact(cells: Cells, optional: readonly Column[]): Pick<RowRequest, 'contact'> {
   const { contact, contact_email, contact_phone } = cells
   const alone = hasRequiredMethod(cells, optional) ? '' : (contact ?? '')
   const email = [alone.includes('@') && alone, contact_email].filter(Boolean).join(', ')
   const phone = contact_phone ?? /^[+(\d][\d\s()./-]+$/.exec(alone)?.[0]
-  const listed = email.split(/[\s,;]+/).filter(Boolean)
+  const listed = email.match(namedOrBare) ?? []
   const emails = listed.every((one) => one.includes('@')) ? [...new Set(listed)] : [email]
   const methods = [
     ...emails.map((address) => ({ kind: 'email', address })),

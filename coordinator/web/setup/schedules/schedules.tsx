@@ -37,6 +37,7 @@ export const schedules: Collection<Schedule> = {
     handover_time: '09:00',
   }),
   Fields,
+  costsOfNew: (item, { serverOffsetMs }) => firstDayCosts(null, item, browser.wallMs() + serverOffsetMs),
   costs: async (before, after, session) => [
     ...firstDayCosts(before, { ...after, ...atOnceFor(after) }, browser.wallMs() + session.serverOffsetMs),
     ...scheduleCosts(before, after, await loadRecipients(session, before.customer_id)),
@@ -65,7 +66,7 @@ export const schedules: Collection<Schedule> = {
       <Feed schedule={item} onChange={reload} />
     </>
   ),
-  DeleteWarning: () => <p>Its contacts are kept. Remove it from all escalation policies first.</p>,
+  DeleteWarning: () => <p>No policy uses it. Its contacts are kept.</p>,
 }
 
 /** Until the user types a first day, it follows the other fields, so that the first person is on call now. */

@@ -114,7 +114,7 @@ export const aboutMail = {
   CLEARED: { getUp: 'No', with: 'WARNING' },
   FAILING: {
     getUp: 'No',
-    sample: 'FAILING slack of Support: alerts do not reach it: "404 no_service"',
+    sample: 'FAILING Slack of Support: alerts do not reach it: "404 no_service"',
     text: `Messages to another destination, such as a Slack channel, keep failing. DISABLED means that
       its provider reports it as gone, so Mailscout has stopped trying.
       [Repair the destination](channels.md#when-a-destination-fails), and send it a test. CLEARED follows.`,

@@ -167,3 +167,14 @@ test('an import leaves spare capacity on each probe, and avoids those without po
   ])
   expect(freeDiscoverySlots([probe('c', 4, true)])).toEqual(['c', 'c'])
 })
+
+test.each([
+  'Cy <cy@a.example>; Di <di@a.example>',
+  'cy@a.example, Di <di@a.example>',
+  '""Doe, Cy"" <cy@a.example> di@a.example',
+])('the cell %s has two addresses', (cell) => {
+  const [request] = requestsOf(`customer,domain,contact,contact email\nAcme,acme.example,Desk,"${cell}"`)
+  expect(request).toMatchObject({
+    contact: { methods: [{ address: 'cy@a.example' }, { address: 'di@a.example' }] },
+  })
+})

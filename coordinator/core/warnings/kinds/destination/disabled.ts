@@ -1,6 +1,7 @@
 /** A destination is gone, or its owner has opted out, so nothing more is sent to it. */
 
 import type { Brief } from '../../../notifications/brief.ts'
+import { channelNames } from '../../../notifications/channels.ts'
 import type { DestinationEvidence } from '../../evidence.ts'
 import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 import { type DestinationFacts, nameOfDestination } from './failing.ts'
@@ -34,6 +35,6 @@ export const destinationDisabled: OwnKind<DestinationFacts, DestinationEvidence>
   wording: (facts) => ({
     title: `DESTINATION DISABLED: ${nameOfDestination(facts)}`,
     details: { address: facts.address, response: facts.reason, advice: adviceOf(facts) },
-    sms: { before: `${facts.channel} of `, name: facts.owner, brief: brief(facts) },
+    sms: { before: `${channelNames[facts.channel]} of `, name: facts.owner, brief: brief(facts) },
   }),
 }

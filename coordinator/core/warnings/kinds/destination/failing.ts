@@ -2,6 +2,7 @@
 
 import { minuteMs } from '../../../../../common/durations.ts'
 import type { Brief } from '../../../notifications/brief.ts'
+import { channelNames } from '../../../notifications/channels.ts'
 import type { DestinationEvidence, NamedDestination } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 
@@ -17,7 +18,8 @@ export const countsAsFailing = (
   latest: { isRejected: boolean; isMonthlyTest: boolean },
 ): boolean => count >= failuresMin || (latest.isRejected && latest.isMonthlyTest)
 
-export const nameOfDestination = ({ channel, owner }: NamedDestination): string => `${channel} of ${owner}`
+export const nameOfDestination = ({ channel, owner }: NamedDestination): string =>
+  `${channelNames[channel]} of ${owner}`
 
 const advice = 'Alerts do not reach it. Fix the cause, and send it a test message.'
 
@@ -41,8 +43,8 @@ export const destinationFailing: OwnKind<DestinationFacts, DestinationEvidence> 
   describe: ({ address, reason }) => `It keeps failing: ${reason} (${address})`,
   advice,
   wording: ({ channel, owner, address, reason }) => ({
-    title: `DESTINATION FAILING: ${channel} of ${owner}`,
+    title: `DESTINATION FAILING: ${channelNames[channel]} of ${owner}`,
     details: { address, response: reason, advice },
-    sms: { before: `${channel} of `, name: owner, brief: brief({ reason }) },
+    sms: { before: `${channelNames[channel]} of `, name: owner, brief: brief({ reason }) },
   }),
 }
