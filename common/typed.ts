@@ -22,7 +22,7 @@ export const unquoted = (text: string): string =>
 /** NFKC, because Japanese and Chinese keyboards type full-width forms of letters and symbols. */
 const plain = (text: string): string => unquoted(oneLine(text.normalize('NFKC')))
 
-/** The address in `Name <address>`. If the name holds another address, the text is a list, and stays whole. */
+/** The address in `Name <address>`. If the name holds another address, the text is a list and stays whole. */
 function withoutName(text: string): string {
   const [, name = '', address = text] = /^([^<>]*)<([^<>]*)>$/.exec(text) ?? []
   const words = name.replace(/^\s*"[^"]*"\s*$/, '').split(/[\s,;'"()]+/)

@@ -237,7 +237,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     target === 'common/wire/versions.ts' ||
     /^common\/mail\/(blocked-forward|headers|message|parts|plus-address)\.ts/.test(target) ||
     target === 'common/mail-providers.ts' ||
-    /^common\/deliverability\/(blocklist-codes|checks|limits|problems)\.ts/.test(target) ||
+    /^common\/deliverability\/(blocklist-codes|checks|limits|meaning|problems)\.ts/.test(target) ||
     // Only tables and pure functions: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
     target === 'tldts' ||

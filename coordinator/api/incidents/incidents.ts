@@ -48,8 +48,8 @@ const IncidentQuery = query({
   acknowledged: Type.Optional(
     field(
       Truth,
-      "true: only acknowledged incidents; false: only the others. For an operator, the team's acknowledgement " +
-        'counts where a team policy runs',
+      "true: only acknowledged incidents; false: only the others. For an operator, the team's " +
+        'acknowledgement counts where a team policy runs',
     ),
   ),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),

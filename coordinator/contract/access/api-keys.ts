@@ -95,7 +95,8 @@ export const Session = Type.Object({
   ),
   phones_ring: field(
     Truth,
-    'False if no alert can leave: SMS are only printed, and no other channel is in use. True before signing in',
+    'False if no alert can leave: SMS are only printed, and no other channel is in use. ' +
+      'True before signing in',
     true,
   ),
   has_sms_gateway: field(Truth, 'False if SMS are only printed. True before signing in', true),

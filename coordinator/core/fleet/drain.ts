@@ -1,4 +1,4 @@
-/** Predicts what draining or losing a probe does to a monitor, by the rules that assign it (succession.ts). */
+/** Predicts what draining or losing a probe does to a monitor, by the rules of succession.ts. */
 
 import { dayMs } from '../../../common/durations.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'

@@ -6,7 +6,7 @@ import { createAccountResolver } from '../../../common/smtp/mx.ts'
 import type { OwnAccount, OwnCertificate } from '../../core/warnings/evidence.ts'
 import type { InstallationSettings } from '../../settings/installation-settings.ts'
 
-/** Those that the operator may run: a gateway with its own URL, and an ntfy server for the operator's alerts. */
+/** The operator may run these: a gateway with its own URL, and the ntfy server for the operator's alerts. */
 function webServersOf({ gatewaySettings, operator, network }: InstallationSettings) {
   const urls = [
     ...gatewaySettings.map((gateway) => ['gateway', 'url' in gateway ? String(gateway.url) : ''] as const),

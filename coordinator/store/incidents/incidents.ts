@@ -143,7 +143,8 @@ function hadWord(sql: Sql, whose: Whose, word: string): Part {
 function acknowledgedAt(sql: Sql, isStaff = false): Part {
   if (!isStaff) return sql`i.acknowledged_at`
   return sql`(
-    select case when count(*) = 0 then i.acknowledged_at else max(team.acknowledged_at) end from escalations team
+    select case when count(*) = 0 then i.acknowledged_at else max(team.acknowledged_at) end
+    from escalations team
     where team.subject_id = i.id and team.owner_id = ${teamId}
       and (i.kind = 'down' or team.progress->>'alerted_ms' is not null))`
 }

@@ -25,7 +25,7 @@ export const probeVolumeText = ({ messages_per_day: { relay, return_mailbox } }:
 
 export function retirementText({ id, state }: Pick<Probe, 'id' | 'state'>): string {
   if (id === builtInProbeId)
-    return 'The built-in probe never starts again, so only probes on other hosts run tests. Its results are kept.'
+    return 'The built-in probe never starts again, so only other hosts run tests. Its results are kept.'
   const forGood = 'A retired probe can never connect again. Its results are kept.'
   return state === 'pending'
     ? forGood

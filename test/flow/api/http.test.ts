@@ -176,6 +176,14 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
     [
       'GET /healthz',
       'GET /v1/customers/{id}/leftovers',
+      ...`api-keys contacts customers escalation-policies mail-systems maintenance-windows monitors probes
+        reporters schedules service-levels status-pages`
+        .split(/\s+/)
+        .map((path) => `GET /v1/${path}/{id}/deletion`),
+      'GET /v1/probes/{id}/key/deletion',
+      ...['forward-mailbox', 'mail-account', 'smtp', 'voice'].map(
+        (name) => `GET /v1/settings/${name}/deletion`,
+      ),
       'GET /v1/deletions',
       'POST /v1/deletions/{id}/erase',
       'POST /v1/customers/onboard',

@@ -53,7 +53,7 @@ test.each([
   [[{ zone: '192.0.2.1' }], 'must be a DNS zone'],
   [[{ zone: 'bl.example' }, { zone: 'BL.example' }], 'twice'],
   [[{ zone: 'bl.example', secret: 'two words' }], 'letters, digits'],
-  [[{ zone: 'other.example', secret: '********' }], 'matches nothing stored'],
+  [[{ zone: 'other.example', secret: '********' }], 'must be entered in full'],
 ])('%j is refused', async (lists, reason) => {
   expect(await save(...lists)).toMatchObject({
     status: 400,

@@ -40,7 +40,7 @@ const wednesdayNoon = Date.UTC(2031, 0, 8, 12)
 const configure = (change: object) => api.operator('PATCH', '/v1/settings', change)
 const reject = (kind: string) => providers.answer(kind, ...Array(50).fill({ status: 400, body: 'no' }))
 const reportsBy = (kind: string) =>
-  providers.of(kind).flatMap(({ raw }) => /DESTINATION FAILING: ([\w ]+)/.exec(raw)?.[1] ?? [])
+  providers.of(kind).flatMap(({ raw }) => /DESTINATION FAILING: ([\w -]+)/.exec(raw)?.[1] ?? [])
 const readiness = async () =>
   (await api.operator('GET', '/v1/readiness')).body.items.find(({ id }: Json) => id === 'destinations')
 
@@ -97,7 +97,7 @@ test.each([teams, webhook, { kind: 'sms', address: barred }, { kind: 'email', ad
       `${channelNames[dead.kind as ChannelKind]} of Alice (keeps failing: `,
     )
     expect((await method()).notice).toContain('keeps failing')
-    expect(reportsBy('ntfy')).toEqual([`${dead.kind} of Alice`])
+    expect(reportsBy('ntfy')).toEqual([`${channelNames[dead.kind as ChannelKind]} of Alice`])
     // The operator's account may be the cause.
     expect(reportsBy('discord')).toHaveLength(['sms', 'email'].includes(dead.kind) ? 1 : 0)
   },

@@ -85,7 +85,8 @@ export const pagesListing = (
 ) =>
   sql`
     select title from (${rows(sql)} where customer_id = ${customerId}) page
-    where monitors @> ${sql.json([{ monitor_id: monitorId }])} and (jsonb_array_length(monitors) = 1) = ${isAlone}`
+    where monitors @> ${sql.json([{ monitor_id: monitorId }])}
+      and (jsonb_array_length(monitors) = 1) = ${isAlone}`
 
 export const dependentsOfStatusPage = (sql: Sql, id: string) =>
   readConsequences(sql, {

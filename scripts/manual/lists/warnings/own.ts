@@ -79,7 +79,8 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
     means: `The certificate of a server that Mailscout logs in to [expires soon](#certificate_expires): that
       of the account for alert e-mails, the forward mailbox, the DMARC mailbox, the mailbox or relay of a
       probe of 0.9 or later, an SMS gateway with its own URL, or your own ntfy server among the operator's
-      destinations. It is read every 6 hours, without a login, unless verification is off or a proxy is in the way.`,
+      destinations. It is read every 6 hours, without a login, unless verification is off or a proxy
+      is in the way.`,
     todo: 'Renew the certificate, or ask whoever runs the server. The fault ends within 20 minutes of that.',
   },
   signing_certificate: {
