@@ -165,6 +165,14 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
       await ann.press('Replace host now')
       expect(await ann.copy('command')).toMatch(/install\.sh.* install /)
       await ann.look('replace-host-command')
+      // One that is out of service is not reported as offline, and needs the button all the same.
+      await api.admin`update probes set last_seen_at = now() - interval '1 hour' where name = 'Oslo'`
+      await entry().click()
+      await rowOf('Oslo').getByRole('link').first().click()
+      await ann.press('Replace host', 'Replace host now')
+      await ann.copy('command')
+      await ann.see('Out of service until')
+      await ann.tab('Host and upgrade')
     })
   })
 })

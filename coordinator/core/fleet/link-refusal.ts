@@ -4,8 +4,6 @@
  */
 import type { ErrorCode } from '../../../common/errors.ts'
 
-const enrolAgain = "Click Re-enroll on the probe's page, and run the new command on its host."
-
 /** A reason continues "It was refused: ". */
 export const linkRefusals = {
   key_unknown: {
@@ -16,13 +14,18 @@ export const linkRefusals = {
   },
   not_enrolled: {
     reason: 'the coordinator has no key for this probe, and waits for it to enroll',
-    remedy: enrolAgain,
+    remedy:
+      'Run its newest install command, and stop it on a host that it has left. If you no longer have that ' +
+      "command, click Re-enroll on the probe's page.",
   },
   retired: {
     reason: 'this probe has been retired',
     remedy: 'Stop it on its host, or add a new probe and run that command there.',
   },
-  root_key_replaced: { reason: "the installation's root key was replaced", remedy: enrolAgain },
+  root_key_replaced: {
+    reason: "the installation's root key was replaced",
+    remedy: "Click Re-enroll on the probe's page, and run the new command on its host.",
+  },
   clock_wrong: {
     reason: "its clock differs too much from the coordinator's",
     remedy: 'Run "timedatectl set-ntp true" on both hosts.',

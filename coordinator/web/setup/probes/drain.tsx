@@ -106,8 +106,9 @@ function Effect({ probe }: { probe: Probe }) {
           {count > 0 && (
             <>
               <p class="tone-warn strong">
-                Without this probe and any that are out of service, {several(count, 'monitor')} cannot confirm
-                an outage. Such monitors report an outage only as “maybe down”.
+                While this probe and any others out of service are offline, {several(count, 'monitor')} cannot
+                confirm an outage. It is then reported only as “maybe down”, and with no location left nothing
+                is tested.
               </p>
               <ul class="rows">
                 {data.map(({ id, name, locations, quorum }) => (
