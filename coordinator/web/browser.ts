@@ -42,6 +42,11 @@ export const storedInTab = {
         ? sessionStorage.removeItem(`mailscout.${name}`)
         : sessionStorage.setItem(`mailscout.${name}`, value),
     ),
+  clear: (): void =>
+    attempt(() => {
+      for (const key of Object.keys(sessionStorage))
+        if (key.startsWith('mailscout.')) sessionStorage.removeItem(key)
+    }),
 }
 
 /** A browser may block storage. The dashboard then works without saving preferences. */

@@ -25,7 +25,9 @@ test.skipIf(chromiumPath === undefined)(
     await ann.see(/^Live$/)
 
     await ann.page.goto(`/#/monitors/${id}/settings`)
-    await ann.fill({ Password: 'right' })
+    await ann.fill({ User: 'boss', Password: 'right' })
+    await ann.page.getByRole('checkbox', { name: 'pop3 mail.acme.example', checked: false }).waitFor()
+    await ann.fill({ User: 'scout' })
     await ann.page.getByRole('checkbox', { name: 'pop3 mail.acme.example', checked: true }).waitFor()
     await ann.press('Save', 'Edit monitor')
     await ann.fill({ Host: '10.0.0.25', Password: 'another' })
@@ -33,6 +35,7 @@ test.skipIf(chromiumPath === undefined)(
     await ann.page.getByRole('checkbox', { name: 'pop3 mail.acme.example', checked: false }).waitFor()
     await ann.press('Save')
     await ann.see('Waiting for the first test')
+    await ann.see('10.0.0.25 is private')
     expect(await edits()).toEqual([
       ['pop3 mail.acme.example', 2],
       ['imap 10.0.0.25', 3],

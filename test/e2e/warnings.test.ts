@@ -32,7 +32,7 @@ test.skipIf(chromiumPath === undefined)(
     await page.goto('/#/warnings')
     const names = () =>
       expect.poll(async () => (await page.locator('.warning-subject a').allTextContents()).toSorted())
-    await names().toEqual(['Daily backup', 'Mail', 'Probe eu-1', 'Probe sa-1', 'mx1', 'Slack of Alice'])
+    await names().toEqual(['Daily backup', 'Mail', 'Probe eu-1', 'Probe sa-1', 'Slack of Alice', 'mx1'])
     const { SCREENSHOTS } = process.env
     expect(await checkPage(page, SCREENSHOTS && `${SCREENSHOTS}/warnings`)).toEqual([])
 

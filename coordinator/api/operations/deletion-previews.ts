@@ -7,6 +7,7 @@ import * as previews from '../../manage/operations/deletion-previews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import type { Needs } from '../access/auth.ts'
+import { refuseIfSuspended } from '../access/suspension.ts'
 import { change } from '../change.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 
@@ -54,7 +55,7 @@ export function registerDeletionPreviews(app: ApiServer, context: RouteContext):
   for (const subject of subjects) registerDeletionPreview(app, context, subject)
 }
 
-const refusals: ErrorCode[] = ['CONFLICT', 'FORBIDDEN']
+const refusals: ErrorCode[] = ['CONFLICT', 'FORBIDDEN', 'CUSTOMER_SUSPENDED']
 
 export function registerDeletionPreview(
   app: ApiServer,
@@ -78,6 +79,7 @@ export function registerDeletionPreview(
           (work: (sql: Sql) => Promise<never>) => change(context, { request, reply }, (tx) => work(tx.sql)),
           (sql) => preview({ ...context, sql }, request.identity, request.params as { id: string }),
         )
+        await refuseIfSuspended(context, request.identity)
         const consequences = effectOrder.flatMap((effect) =>
           all.filter((one) => one.effect === effect && one.count > 0),
         )

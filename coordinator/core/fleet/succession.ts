@@ -22,6 +22,7 @@ export type CurrentAssignment = {
   phase_ms: number
   epoch_ms: number
   period_s: number
+  first_slot: number
 }
 
 export type MonitorToAssign = {
@@ -100,6 +101,7 @@ export function succession(
         held.probe_id === probe_id &&
         held.phase_ms === phase_ms &&
         held.period_s === plan.period_s &&
+        held.first_slot < next &&
         isOutdated(held) &&
         !isOfOldTarget(held),
     )

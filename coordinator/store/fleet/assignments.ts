@@ -121,7 +121,8 @@ export async function readCurrentAssignments(
     from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
       ${monitors.map(({ plan }) => plan.monitor_id)}::uuid[]) as m (customer_id, id)
     cross join lateral (
-      select id, monitor_id, probe_id, generation, phase_ms, epoch_ms, (plan->>'period_s')::int as period_s
+      select id, monitor_id, probe_id, generation, phase_ms, epoch_ms, first_slot,
+        (plan->>'period_s')::int as period_s
       from assignments
       where customer_id = m.customer_id and monitor_id = m.id and last_slot is null and withdrawn_at is null
       order by phase_ms, id) a`

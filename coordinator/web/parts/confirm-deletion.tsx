@@ -1,6 +1,7 @@
 /** Asks before a deletion. What goes with it, and whether it is possible, comes from the server. */
 import type { ComponentChildren } from 'preact'
 import type { Consequence } from '../../contract/deletion.ts'
+import { asSentence } from '../api/problem.ts'
 import type { ApiRequest, Url } from '../api/routes.ts'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -42,7 +43,7 @@ function Preview({ button, preview, act, close, children }: Omit<Props, 'title'>
                 {children}
               </>
             ) : (
-              <p class="tone-warn strong">{refusal}.</p>
+              <p class="tone-warn strong">{asSentence(refusal ?? '')}</p>
             )
           }
         </Loaded>

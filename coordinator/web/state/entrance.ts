@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Credentials } from '../api/client.ts'
 import { ApiError, errorSentence, needsSignIn } from '../api/problem.ts'
 import type { SessionInfo } from '../api/resources.ts'
-import { browser } from '../browser.ts'
+import { browser, storedInTab } from '../browser.ts'
 import { invitationFromHash, keyFromHash, linkFromHash, overviewHref } from '../links.ts'
 import { createBrowserApi } from './session.tsx'
 
@@ -52,6 +52,7 @@ export function useEntrance() {
       },
       async signOut() {
         keyFromUrl.current = undefined
+        storedInTab.clear()
         enter(await api.signOut())
       },
     }

@@ -96,7 +96,7 @@ test('a monitor leaves its status pages, and the last one of a domain ends its c
 })
 
 test('what would be rejected says so beforehand, and what is possible is not carried out', async () => {
-  const { ask, add, contact, policy, page } = await populated('Firm')
+  const { id, ask, add, contact, policy, page } = await populated('Firm')
   for (const path of [`contacts/${contact.id}`, `escalation-policies/${policy.id}`])
     expect(await preview(path, ask)).toBe((await ask('DELETE', `/v1/${path}`)).body.detail)
   const levels = (await api.operator('GET', '/v1/service-levels')).body.data
@@ -111,6 +111,8 @@ test('what would be rejected says so beforehand, and what is possible is not car
   expect(await preview(`status-pages/${page.id}`, ask)).toEqual({ deleted_updates: ['Move'] })
   expect((await ask('GET', `/v1/contacts/${spare.id}`)).status).toBe(200)
   expect(await log()).toEqual(before)
+  await api.operator('POST', `/v1/customers/${id}/suspend`, {})
+  expect(await preview(`contacts/${spare.id}`, ask)).toMatch(/is suspended/)
 })
 
 test('a maintenance window names the failing monitors that no other window covers', async () => {

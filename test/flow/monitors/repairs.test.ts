@@ -64,16 +64,27 @@ describe('a saved change', () => {
     expect(await get()).toMatchObject({ awaits_test: false })
   })
 
-  test('of the password also applies to the re-tests before the next scheduled test', async () => {
+  test.each([
+    ['also applies to the re-tests before the next scheduled test', true],
+    ['before the first scheduled test starts no second login', false],
+  ])('of the password %s', async (_, hasBegun) => {
     const { monitor, save } = await watched()
     // The sample's locations have one phase, which any new assignment spreads.
     await save({ slow_s: 100 })
+    const ofMonitor = api.admin`monitor_id = ${monitor.id}`
+    const nextSlots = await api.admin<Json[]>`
+      select probe_id, first_slot from assignments where ${ofMonitor} and generation = 2`
+    await api.admin`update assignments set first_slot = first_slot + ${hasBegun ? -1 : 1} where ${ofMonitor}`
     await save({ target: { ...imap, auth: login('right') } })
-    const rows = await api.admin<Json[]>`
-      select * from assignments where monitor_id = ${monitor.id} and generation = 3`
+    const rows = await api.admin<Json[]>`select * from assignments where ${ofMonitor} and generation = 3`
     expect(rows).toHaveLength(2)
-    for (const { epoch_ms, phase_ms, plan, first_slot } of rows)
-      expect(first_slot).toBeLessThan(firstSlotFrom({ epoch_ms, phase_ms, ...plan }, Date.now()))
+    for (const { probe_id, epoch_ms, phase_ms, plan, first_slot } of rows)
+      if (hasBegun)
+        expect(first_slot).toBeLessThan(firstSlotFrom({ epoch_ms, phase_ms, ...plan }, Date.now()))
+      else
+        expect(first_slot).toBeGreaterThanOrEqual(
+          nextSlots.find((one) => one.probe_id === probe_id).first_slot,
+        )
   })
 
   test('of the name or interval starts no test', async () => {

@@ -15,7 +15,15 @@ test.each([1, 2, 3, 50])(
 )
 
 test('a new budget ends the old schedule at once, which would otherwise run for a whole new interval', () => {
-  const held = { id: 'a', probe_id: 'eu', generation: 1, phase_ms: 0, epoch_ms: 0, period_s: 300 }
+  const held = {
+    id: 'a',
+    probe_id: 'eu',
+    generation: 1,
+    first_slot: 0,
+    phase_ms: 0,
+    epoch_ms: 0,
+    period_s: 300,
+  }
   const monitor = {
     customer_id: 'c',
     generation: 2,

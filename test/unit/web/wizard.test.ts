@@ -4,6 +4,7 @@ import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import {
   type Answers,
   questionShown,
+  resumed,
   withoutSecrets,
 } from '../../../coordinator/web/setup/discovery/answers.ts'
 import { firstInput } from '../../../coordinator/web/setup/discovery/selection.ts'
@@ -52,4 +53,18 @@ test.each<[Partial<Monitor>[], string]>([
     sampleMonitor({ decision: 'up', escalation_policy_id: 'p', alerts_team: false, ...state }),
   )
   expect(setupOutcome(monitors, 'Complete').title).toBe(title)
+})
+
+test("a destination's secret is asked for again, after any number of reloads", () => {
+  const lost = (secrets: Record<string, string>) =>
+    withoutSecrets(withoutSecrets({ ...answers, alerting: { secrets } })).alerting.lost
+  expect(lost({ address: 'https://ntfy.acme.example/ops' })).toBe('secret')
+  expect([lost({ address: 'https://ntfy.sh/mailscout-1234' }), lost({})]).toEqual(['topic', undefined])
+})
+
+test('a stored test address gives way if a monitor has taken it since', () => {
+  const forward = sampleMonitor({ target: { address: 'scout@acme.example' } })
+  const first = { ...answers, typed: firstInput({ subject: 'acme.example' }, [forward]) }
+  expect(resumed(answers, first, [forward]).typed.testAddress).toBe('scout2@acme.example')
+  expect(resumed(answers, first, []).typed.testAddress).toBe('scout@acme.example')
 })

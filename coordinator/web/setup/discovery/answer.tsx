@@ -57,5 +57,5 @@ export function Answer({ error, validation, onNext, back, children }: Props) {
 }
 
 export const SecretLost = () => (
-  <p class="notice tone-warn">Your browser does not keep a password or secret. Enter it again.</p>
+  <p class="notice tone-warn field-wide">Your browser does not keep a password or secret. Enter it again.</p>
 )

@@ -1,12 +1,19 @@
 /** The wizard's answers, and what a reload leaves of them. Pure. */
 import type { Stack } from '../../../core/monitors/discovery/stacks.ts'
-import type { Proposal } from '../../api/resources.ts'
+import type { Monitor, Proposal } from '../../api/resources.ts'
 import type { Values } from '../../forms/values.ts'
 import { type QuestionName, questionNames } from './order.ts'
-import type { Selection } from './selection.ts'
+import { addressesOf, type Selection } from './selection.ts'
 
 /** Who is alerted, as far as it is chosen or typed. `secrets` has the secret fields of `destination`. */
-export type Alerting = { chosen?: string; name?: unknown; destination?: Values | undefined; secrets?: Values }
+export type Alerting = {
+  chosen?: string
+  name?: unknown
+  destination?: Values | undefined
+  secrets?: Values
+  /** What a reload has taken from `secrets`: a topic that Mailscout had proposed, or something typed. */
+  lost?: 'topic' | 'secret' | undefined
+}
 
 export type Answers = {
   /** Only the user's own ticks are kept, so that a renewed discovery preselects what works by then. */
@@ -25,6 +32,13 @@ export type Answers = {
 export const hasSecret = ({ password, oauth }: Partial<Selection>): boolean =>
   Boolean(password || oauth?.client_secret)
 
+export const proposedTopics = 'https://ntfy.sh/mailscout-'
+
+function lostOf({ secrets = {}, lost }: Alerting): Alerting['lost'] {
+  if (Object.keys(secrets).length === 0) return lost
+  return Object.values(secrets).every((one) => String(one).startsWith(proposedTopics)) ? 'topic' : 'secret'
+}
+
 /** What the browser may store. The wizard then goes on at the question that asks for the missing secret. */
 export function withoutSecrets(answers: Answers): Answers {
   const { typed, alerting, reached, secretAt = 'servers' } = answers
@@ -39,11 +53,21 @@ export function withoutSecrets(answers: Answers): Answers {
       // A certificate's file may hold its key too.
       ...(typed.ca?.includes('PRIVATE KEY') && { ca: '' }),
     },
-    alerting: { ...alerting, secrets: {} },
+    alerting: { ...alerting, secrets: {}, lost: lostOf(alerting) },
     reached: isSecretLost ? reached.filter(isUpToSecret) : reached,
     isSecretLost,
   }
 }
+
+/** The answers of an earlier visit may name a test address that a monitor has taken since. */
+export const resumed = (
+  stored: Answers,
+  first: Answers,
+  monitors: readonly Pick<Monitor, 'target'>[],
+): Answers =>
+  addressesOf(monitors).has(stored.typed.testAddress.toLowerCase())
+    ? { ...stored, typed: { ...stored.typed, testAddress: first.typed.testAddress } }
+    : stored
 
 /** `asked` is from the URL, which may be ahead of the answers. */
 export const questionShown = ({ reached, isSecretLost, secretAt }: Answers, asked: string | undefined) =>

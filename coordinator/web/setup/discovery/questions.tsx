@@ -11,7 +11,7 @@ import { useSession } from '../../state/session.tsx'
 import { ChooseAlerting } from '../monitors/who-is-alerted.tsx'
 import { Question, Step, type StepName } from '../steps.tsx'
 import type { Found } from './answer.tsx'
-import { type Answers, hasSecret, questionShown, withoutSecrets } from './answers.ts'
+import { type Answers, hasSecret, questionShown, resumed, withoutSecrets } from './answers.ts'
 import { AskAccount, AskForwardMailbox, mayAddAccount } from './ask-account.tsx'
 import { AskAddress } from './ask-address.tsx'
 import { AskDelivery, AskStack } from './ask-delivery.tsx'
@@ -51,15 +51,19 @@ const stepOf: Record<QuestionName, StepName> = {
 
 export function Questions({ found, customerId, name, system, ofDomain }: Props) {
   const { discovery, settings } = found
-  const { route } = useSession()
+  const { route, me } = useSession()
   const existing = system?.monitors ?? []
-  const { answers, answer, forget } = useAnswers(`wizard ${customerId} ${discovery.subject}`, {
-    ticks: {},
-    typed: firstInput(discovery, ofDomain),
-    stack: discovery.stack,
-    alerting: {},
-    reached: ['servers'],
-  })
+  const { answers, answer, forget } = useAnswers(
+    `wizard ${me.key_id} ${customerId} ${discovery.subject}`,
+    ofDomain,
+    {
+      ticks: {},
+      typed: firstInput(discovery, ofDomain),
+      stack: discovery.stack,
+      alerting: {},
+      reached: ['servers'],
+    },
+  )
   const { ticks, typed, stack, reached } = answers
   // Of the delivery tests, only a mailbox check asks for the password.
   const chooseRole = (role: Proposal['role'] | 'none') =>
@@ -166,9 +170,11 @@ export function Questions({ found, customerId, name, system, ofDomain }: Props) 
   )
 }
 
-/** They last as long as the browser's tab, or until the monitors are created. */
-function useAnswers(item: string, first: Answers) {
-  const [answers, setAnswers] = useState<Answers>(() => JSON.parse(storedInTab.read(item) ?? 'null') ?? first)
+/** They last as long as the browser's tab, the session, or until the monitors are created. */
+function useAnswers(item: string, monitors: readonly Monitor[], first: Answers) {
+  const [answers, setAnswers] = useState<Answers>(() =>
+    resumed(JSON.parse(storedInTab.read(item) ?? 'null') ?? first, first, monitors),
+  )
   useLayoutEffect(() => storedInTab.write(item, JSON.stringify(withoutSecrets(answers))), [answers])
   return {
     answers,

@@ -30,9 +30,12 @@ export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> &
 export const domainOf = ({ subject }: Pick<Discovery, 'subject'>): string =>
   inUnicode(subject.slice(subject.lastIndexOf('@') + 1))
 
+export const addressesOf = (monitors: readonly Pick<Monitor, 'target'>[]): Set<string> =>
+  new Set(monitors.map(({ target }) => inUnicode(target.address ?? '').toLowerCase()))
+
 /** An address that is forwarded cannot also be answered by a responder, so each test gets its own. */
 function freeAddress(domain: string, monitors: readonly Pick<Monitor, 'target'>[]): string {
-  const taken = new Set(monitors.map(({ target }) => inUnicode(target.address ?? '').toLowerCase()))
+  const taken = addressesOf(monitors)
   let address = `scout@${domain}`
   for (let count = 2; taken.has(address); count++) address = `scout${count}@${domain}`
   return address

@@ -3,6 +3,7 @@
 import { hasSetup, setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { AllowHosts } from '../../forms/allow-address.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
 import { usePoll } from '../../state/hooks.ts'
@@ -14,6 +15,7 @@ import { ForwardPanel, needsForward } from '../../views/monitors/forward-panel.t
 import { TestNow } from '../../views/monitors/monitor-actions.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
 import { Progress, Step } from '../steps.tsx'
+import { hostsOf } from './hosts.ts'
 
 export function FirstMail({ monitor }: { monitor: Monitor }) {
   const { id, kind, decision, verdicts } = monitor
@@ -23,6 +25,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
     <Step at="First test">
       <Progress done={done} title={done ? 'The first test passed' : 'Waiting for the first test…'}>
         {done ? <p>{timeToAlertSentence(monitor)}</p> : <Reasons monitor={monitor} />}
+        {!done && <AllowItsHosts monitor={monitor} />}
         <div class="actions">
           {!done && <Remedies monitor={monitor} />}
           <a
@@ -44,13 +47,20 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
   )
 }
 
+export function AllowItsHosts({ monitor: { id, target } }: { monitor: Monitor }) {
+  const { api } = useSession()
+  return (
+    <AllowHosts hosts={hostsOf(target)} onAllowed={() => api.post(apiUrl('/monitors/:id/test', { id }))} />
+  )
+}
+
 export function Remedies({ monitor }: { monitor: Monitor }) {
   const { me, route } = useSession()
   return (
     <>
       {/* The set-up steps of a round trip or forward request its tests. */}
       {!hasSetup(monitor.kind) && monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
-      {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
+      {!monitor.pause && monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
         <a class="button" href="#/probes/new">
           Add probe
         </a>

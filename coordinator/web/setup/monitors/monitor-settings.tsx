@@ -27,7 +27,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
     const tab = route.params.show === 'speed' ? 'alerts' : undefined
     location.assign(
-      changed.decision === 'pending'
+      changed.decision === 'pending' && !changed.pause
         ? withQuery(`${monitorHref(id)}/install`, route.params)
         : withQuery(monitorHref(id), { tab }),
     )

@@ -23,8 +23,10 @@ export function SameLogin({ monitor }: { monitor: Monitor }) {
   )
   const isEntered = secrets.some((secret) => valueAt(values, `${server}.auth.${secret}`) !== undefined)
   const others = isEntered && loading.state === 'ready' ? loading.value.data : []
-  // The password for another server is probably not one for those that stay behind.
-  const isMoved = valueAt(values, `${server}.host`) !== valueAt(monitor, `${server}.host`)
+  // The password for another server or account is probably not one for those that stay behind.
+  const isMoved = [`${server}.host`, `${server}.auth.user`].some(
+    (path) => valueAt(values, path) !== valueAt(monitor, path),
+  )
   const proposed = others.filter(({ recommended }) => recommended && !isMoved).map((one) => one.id)
   useEffect(() => set(name, proposed.length > 0 ? proposed : undefined), [proposed.join(), isEntered])
   if (others.length === 0) return null

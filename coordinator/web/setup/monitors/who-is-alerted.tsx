@@ -15,7 +15,8 @@ import { Select } from '../../parts/select.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import type { Alerting } from '../discovery/answers.ts'
+import { SecretLost } from '../discovery/answer.tsx'
+import { type Alerting, proposedTopics } from '../discovery/answers.ts'
 import { Question, Step } from '../steps.tsx'
 
 /** The third step of adding a monitor by hand. */
@@ -108,7 +109,13 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   const onCreated = (contact: Contact) => {
     showSecrets(contact.methods)
     setContacts([...contacts, contact])
-    onChange({ chosen: contact.id, name: undefined, destination: undefined, secrets: {} })
+    onChange({
+      chosen: contact.id,
+      name: undefined,
+      destination: undefined,
+      secrets: {},
+      lost: undefined,
+    })
     setCreated(contact)
   }
   const onSubmit = (event: Event) => {
@@ -116,6 +123,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
     goOn()
   }
   const { name = contacts.length === 0 ? 'Administrator' : undefined, destination, secrets } = alerting
+  const first = destination ?? blankDestination(hasSmsGateway)
   return (
     <>
       <div class="fields">
@@ -132,12 +140,18 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
           initial={{
             customer_id,
             name,
-            methods: [{ ...withRandomTopic(destination ?? blankDestination(hasSmsGateway)), ...secrets }],
+            methods: [{ ...(alerting.lost === 'secret' ? first : withRandomTopic(first)), ...secrets }],
           }}
           submit={submit}
           onDone={onCreated}
           beside={beside}
         >
+          {alerting.lost === 'secret' && <SecretLost />}
+          {alerting.lost === 'topic' && (
+            <p class="notice tone-warn field-wide">
+              This is a new topic, because your browser does not keep the last one.
+            </p>
+          )}
           <ContactFields onChange={onChange} />
         </Form>
       ) : (
@@ -180,5 +194,5 @@ function ContactFields({ onChange }: Pick<Props, 'onChange'>) {
 /** Anybody who guesses a public topic can read its alerts. */
 const withRandomTopic = (destination: Values) =>
   destination.kind === 'ntfy'
-    ? { ...destination, address: `https://ntfy.sh/mailscout-${browser.randomId().slice(0, 20)}` }
+    ? { ...destination, address: proposedTopics + browser.randomId().slice(0, 20) }
     : destination
