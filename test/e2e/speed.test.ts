@@ -81,7 +81,7 @@ describe.skipIf(chromiumPath === undefined)("a monitor's speed", () => {
     await ann.see('The responder does not reply there')
     await ann.look('trials')
     await ann.press('Oregon', 'Retire')
-    await ann.see('The quorum of 1 monitor falls')
+    await ann.see('1 monitor will have a lower quorum')
     await ann.look('retire')
     await ann.page.close()
   })
