@@ -46,9 +46,9 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
   const ends = [...(await story.until(50 * 3600 + 60)), ...(await story.until(80 * 3600, 6 * 3600))]
   expect(headlines(ends)).toEqual([
     'Alice: CLEARED Mail (acme.example)',
-    'Alice: CLEARED mx1',
     'Alice: CLEARED Slack of Alice',
     'Alice: CLEARED Teams of Alice',
+    'Alice: CLEARED mx1',
     'operator: CLEARED Probe sa-1',
     'operator: CLEARED Probe sa-1',
     'operator: CLEARED Probe sa-1',
