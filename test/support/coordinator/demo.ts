@@ -29,7 +29,8 @@ export async function startDemo(DATA_DIR: string, atEnd: (stop: () => Promise<vo
   const api = createApi(`http://127.0.0.1:${PORT}`, operatorKey, patienceMs)
   const awaitSamples = () =>
     until('the sample data', async () => !(await api.get<BarParts>('/demo/bar')).is_preparing, {
-      withinMs: patienceMs,
+      // This takes half of the usual limit even on an idle machine.
+      withinMs: 3 * patienceMs,
     })
   return {
     stop,
