@@ -6,7 +6,7 @@ import {
   generateKeyPairSync,
   type KeyObject,
 } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { syncFolder, writeDurably } from '../data-files.ts'
 import { MailscoutError } from '../errors.ts'
@@ -62,9 +62,16 @@ export function parseKeyPair(pem: string): KeyPair | undefined {
   }
 }
 
+const setGroupId = 0o2000
+
 /** Throws KEY_UNREADABLE if other users can read the file. */
 export function refuseOpenFile(path: string, mode = statSync(path).mode): void {
   if (process.platform === 'win32' || (mode & 0o077) === 0) return
+  // Before every start, Kubernetes' fsGroup opens a volume to the pod's own group, and marks its folders so.
+  if ((mode & 0o007) === 0 && (statSync(dirname(path)).mode & setGroupId) !== 0) {
+    if (statSync(path).uid === process.getuid?.()) chmodSync(path, 0o600)
+    return
+  }
   throw new MailscoutError(
     'KEY_UNREADABLE',
     `${path} is readable by other users. Replace the key if it may have leaked, and run: ` +

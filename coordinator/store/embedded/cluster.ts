@@ -11,6 +11,7 @@ import { syncFolder } from '../../../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { restoreAdvice } from './advice.ts'
 import { type Binaries, toolEnvironment } from './binaries.ts'
+import { variablesForName } from './nameless-user.ts'
 import { isMissingOrEmpty, type Place } from './place.ts'
 import { isVersion } from './rebuild.ts'
 
@@ -62,11 +63,12 @@ export async function switchToNext(place: Place): Promise<string | undefined> {
   return major === undefined ? undefined : kept
 }
 
-async function initdb({ data, folder, runAs }: Place, binaries: Binaries): Promise<void> {
+async function initdb(place: Place, binaries: Binaries): Promise<void> {
+  const { data, folder, runAs } = place
   await mkdir(data, { mode: 0o700 })
   if (runAs !== undefined) await chown(data, runAs.uid, runAs.gid)
   const args = ['-D', data, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-instructions']
-  const how = { cwd: '/', env: toolEnvironment, ...runAs }
+  const how = { cwd: '/', env: { ...toolEnvironment, ...variablesForName(place) }, ...runAs }
   await promisify(execFile)(binaries.initdb, [...args, ...localeOf(binaries)], how).catch(
     (cause: unknown) => {
       const text = `The embedded database could not be created in ${folder}: ${errorMessage(cause)}`

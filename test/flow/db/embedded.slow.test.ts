@@ -78,11 +78,14 @@ class Home {
   }
 
   /** Another process that runs the database, as a coordinator does. */
-  startChild = async (): Promise<{ child: ChildProcess; pid: number; connection: DatabaseAddress }> => {
-    const child = spawn(process.execPath, [program, this.dataDir], { stdio: ['ignore', 'pipe', 'inherit'] })
+  startChild = async (
+    ...wrapper: string[]
+  ): Promise<{ child: ChildProcess; pid: number; connection: DatabaseAddress }> => {
+    const line = [...wrapper, process.execPath, program, this.dataDir]
+    const child = spawn('env', line, { stdio: ['ignore', 'pipe', 'inherit'] })
     this.children.push(child)
-    const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string]
-    return { child, ...(JSON.parse(line) as { pid: number; connection: DatabaseAddress }) }
+    const { value = '{}' } = await createInterface({ input: child.stdout })[Symbol.asyncIterator]().next()
+    return { child, ...(JSON.parse(value) as { pid: number; connection: DatabaseAddress }) }
   }
 
   async close(): Promise<void> {
@@ -227,6 +230,13 @@ describe.concurrent('the embedded database', () => {
     const { connection } = await start()
     expect(await run(connection, 'select 1 as one')).toEqual([{ one: 1 }])
     expect(await readdir(join(dataDir, 'postgres'))).not.toContain('data.unfinished')
+  })
+
+  test.skipIf(!hasContainers)('is created under a user id that has no name', async ({ home }) => {
+    await home.forgetMadeBefore()
+    const { connection, pid } = await home.startChild('unshare', '--map-user=54321', '--map-group=54321')
+    expect(await run(connection, 'select current_user')).toEqual([{ current_user: 'postgres' }])
+    process.kill(pid, 'SIGQUIT')
   })
 
   test('a process id reused by another program does not block the start, and that program is not touched', async ({

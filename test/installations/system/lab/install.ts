@@ -14,6 +14,7 @@ const ofTheLab: readonly Wanted[] = [
   ['nftables', '/usr/sbin/nft'],
   ['openssl', '/usr/bin/openssl'],
   ['jq', '/usr/bin/jq'],
+  ['libnss-wrapper', '/usr/lib/*/libnss_wrapper.so'],
   ['python3-minimal', '/usr/bin/python3'],
   ['dnsmasq-base', '/usr/sbin/dnsmasq'],
   ['postfix', '/usr/sbin/postfix'],
