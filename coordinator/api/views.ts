@@ -73,12 +73,6 @@ export const showNotification = ({
   last_error: hold === null ? row.last_error : holdTexts[hold],
 })
 
-function stateOf(row: ProbeRow): Probe['state'] {
-  if (row.retired_at !== null) return 'retired'
-  if (row.enrolled_at === null) return 'pending'
-  return row.connected ? 'connected' : 'lost'
-}
-
 export const showProbe = (row: ProbeRow): Probe => ({
   id: row.id,
   name: row.name,
@@ -88,7 +82,7 @@ export const showProbe = (row: ProbeRow): Probe => ({
   return_address:
     row.return_address !== null && isReturnAddress(row.return_address) ? row.return_address : null,
   addresses: addressesOf(row),
-  state: stateOf(row),
+  state: row.retired_at === null ? row.link : 'retired',
   drained_until: isoOrNull(row.drained_until),
   health: row.health,
   ...showFitness(row),

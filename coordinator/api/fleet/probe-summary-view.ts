@@ -1,6 +1,6 @@
 import { isOlderVersion } from '../../../common/wire/versions.ts'
 import type { ProbeSummary } from '../../contract/fleet/probe-summaries.ts'
-import { notEnrolled } from '../../core/fleet/probe-checks/checks.ts'
+import { awaitedStep } from '../../core/fleet/probe-checks/checks.ts'
 import type { CheckFacts } from '../../core/fleet/probe-checks/facts.ts'
 import { probeStatusOf, sendingOf } from '../../core/fleet/probe-checks/status.ts'
 import { locationsOf } from '../../core/fleet/shared-locations.ts'
@@ -45,7 +45,7 @@ function healthOf(facts: CheckFacts | undefined): Pick<ProbeSummary, 'status' | 
   if (facts === undefined) return { status: 'retired', reasons: [] }
   const { status, reasons } = probeStatusOf(facts, facts)
   if (status === 'pending' && reasons.length === 0) {
-    const { check, text, remedy } = notEnrolled
+    const { check, text, remedy } = awaitedStep(facts)
     return {
       status,
       reasons: [{ code: 'not_enrolled', check, text, remedy, consequence: null, since: null }],

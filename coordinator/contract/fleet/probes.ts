@@ -77,7 +77,8 @@ export const Probe = Type.Object({
   ]),
   state: field(
     oneOf('pending', 'connected', 'lost', 'retired'),
-    'The connection status. `pending`: not enrolled yet. `lost`: offline, with no contact for 45 seconds',
+    'The connection status. `pending`: not enrolled yet, or not connected in its first 5 minutes. ' +
+      '`lost`: offline, with no contact for 45 seconds',
     'connected',
   ),
   drained_until: field(

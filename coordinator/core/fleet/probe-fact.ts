@@ -29,6 +29,8 @@ export type ProbeFact = {
   /** Null: it has reported none. */
   abilities: { relay: string | null; relay_problem: string | null; port_25: string } | null
   state: 'pending' | 'connected' | 'lost'
+  /** It stays pending for a while after that, until it connects. */
+  has_enrolled?: boolean
   last_seen_ms: number | null
   has_valid_token: boolean
   enrolment_refusal: EnrolmentRefusal | null

@@ -8,7 +8,7 @@ import { findImpairments } from '../../core/fleet/find-impairments.ts'
 import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import type { Sql } from '../db/connection.ts'
 import { readConditions } from './impairments.ts'
-import { isConnected, isDrained, returnAddressOf } from './probes.ts'
+import { isDrained, linkStateOf, returnAddressOf } from './probes.ts'
 import { listRequests } from './requests.ts'
 
 /** `hasBlocklists`: any is switched on. Otherwise the last listings of the probes are outdated. */
@@ -43,9 +43,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
         from customers c
         where c.id = (p.relay_capped->>'customer_id')::uuid and p.relay_capped_at > now() - interval '1 hour')
         as relay_cap,
-      case when p.enrolled_at is null then 'pending'
-        when ${isConnected(sql)} then 'connected'
-        else 'lost' end as state,
+      ${linkStateOf(sql)} as state, p.enrolled_at is not null as has_enrolled,
       coalesce((
         select jsonb_agg(
           jsonb_build_object('reference', t.reference, 'outcome', t.outcome, 'reached', t.reached)

@@ -3,6 +3,7 @@
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
+import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/monitors/quotas/probe-quota.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
@@ -30,7 +31,7 @@ export type ProbeRow = Pick<
   | 'created_at'
 > &
   Narrowed<Tables['probes'], { health: Health | null; impairments: Impairment[] }> & {
-    connected: boolean
+    link: ProbeFact['state']
     load: ProbeLoad | null
   }
 
@@ -39,6 +40,13 @@ export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - 
 
 /** The probe was seen within the link's idle timeout. Null if it has never been seen. */
 export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interval '45 seconds'`
+
+/** A probe enrolls before its service starts. One that never connects must be reported in the end. */
+export const linkStateOf = (sql: Sql): Part => sql`case
+  when enrolled_at is null then 'pending'
+  when last_seen_at is null and enrolled_at > now() - interval '5 minutes' then 'pending'
+  when ${isConnected(sql)} then 'connected'
+  else 'lost' end`
 
 export const isDrained = (sql: Sql): Part => sql`(drained_until > now() and retired_at is null) is true`
 
@@ -100,7 +108,7 @@ export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) 
 
 const columns = (sql: Sql) => sql`
   id, name, region, asn, provider, return_address, link_address, enrolled_at, retired_at,
-  coalesce(${isConnected(sql)}, false) as connected, health, impairments, clock_offset_ms,
+  ${linkStateOf(sql)} as link, health, impairments, clock_offset_ms,
   contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load,
   case when ${isDrained(sql)} then drained_until end as drained_until`
 

@@ -49,6 +49,18 @@ test('a fault is sent again once it costs a quorum, and stays one if the inboxes
   expect(await texts(6)).toEqual([])
 })
 
+test('new probes get time to connect, and those that never do are not said to have lost anything', async () => {
+  const { story, texts, ...causes } = await begin()
+  causes.begin('link', ['us', 'ap'])
+  await story.admin`update probes set enrolled_at = now(), last_seen_at = null, connected_at = null
+    where region in ('us', 'ap')`
+  const states = async () =>
+    (await story.ask('GET', 'probes')).data.map(({ state }: { state: string }) => state).toSorted()
+  expect(await states()).toEqual(['connected', 'pending', 'pending'])
+  expect(await texts(1)).toEqual([])
+  expect(await texts(7)).toContainEqual(expect.stringContaining('FAULT 2 of 3 probes have never connected'))
+})
+
 test('a zone that fails and returns probe by probe is not blamed on the customers', async () => {
   const { alerts, ...causes } = await begin()
   const sent: string[] = []

@@ -16,7 +16,11 @@ export type ProbeSetup = { status: SetupStatus; next: ProbeCheck | null; checks:
 export const isRunning = ({ doctor, reach }: ProbeFact): boolean =>
   doctor?.is_running === true || reach?.is_running === true
 
-export const notEnrolled = note('enrollment', 'It has not enrolled yet.', 'Run its command on the host.')
+/** What a pending probe waits for. */
+export const awaitedStep = ({ has_enrolled }: ProbeFact) =>
+  has_enrolled
+    ? note('link', 'It has enrolled, but has not connected yet.', 'Wait until its service has started.')
+    : note('enrollment', 'It has not enrolled yet.', 'Run its command on the host.')
 
 const asCheck = ({ check, severity, text, remedy }: ProbeProblem): ProbeCheck => ({
   check,
@@ -32,7 +36,7 @@ export function checkProbe(facts: CheckFacts): ProbeSetup {
     .map(asCheck)
   const isUnopposed = ({ check }: ProbeCheck) => !problems.some((one) => one.check === check)
   const ofState = {
-    pending: problems.length === 0 ? [notEnrolled] : [],
+    pending: problems.length === 0 ? [awaitedStep(facts)] : [],
     connected: [...checksOfDoctor(facts), ...checkMail(facts)].filter(isUnopposed),
     lost: [],
   }
@@ -42,7 +46,8 @@ export function checkProbe(facts: CheckFacts): ProbeSetup {
     checks.find(({ check, remedy }) => check === name && remedy !== null) ?? null
   const [first] = checks
   if (first?.status === 'fault') return { status: 'not_ready', next: first, checks }
-  if (facts.state === 'pending') return { status: 'waiting', next: named('enrollment'), checks }
+  if (facts.state === 'pending')
+    return { status: 'waiting', next: named('enrollment') ?? named('link'), checks }
   if (isOutdated(facts) || isRunning(facts) || facts.doctor?.result === null)
     return { status: 'unchecked', next: named('doctor'), checks }
   if (facts.return_address === null) return { status: 'service_checks_only', next: named('mail'), checks }

@@ -22,8 +22,9 @@ export function overallProblemOf(probe: ProbeFact, around: Surroundings): ProbeP
   const code = impairmentAmong(probe, disabling) ?? (isCutOffByClock(probe) ? 'clock_wrong' : undefined)
   if (code !== undefined) return impaired(code, probe)
   const ofBuiltIn = probe.id === builtInProbeId ? { remedy: runDoctor } : {}
+  const offline = since_ms === null ? 'It enrolled, but has never connected.' : 'It is offline.'
   if (probe.state === 'lost')
-    return { ...(refusedLink(probe, around) ?? problem('offline', 'It is offline.', ofBuiltIn)), since_ms }
+    return { ...(refusedLink(probe, around) ?? problem('offline', offline, ofBuiltIn)), since_ms }
   return probe.impairments.includes('runs_twice') ? impaired('runs_twice', probe) : undefined
 }
 

@@ -34,6 +34,8 @@ export type Trace = {
   quote: string | null
   /** Set if the coordinator refuses the probe. */
   refusal?: { reason: string; remedy: string }
+  /** The probe has never connected. */
+  is_new?: true
   /** Set if the probe is too old. */
   version?: string | null
 }
@@ -51,6 +53,7 @@ export function traceOf(problem: ProbeProblem, probe: ProbeFact): Trace | undefi
     since_ms,
     quote: brief.quote ?? null,
     ...(reason !== undefined && { refusal: { reason, remedy } }),
+    ...(code === 'offline' && probe.last_seen_ms === null && { is_new: true }),
     ...(source === 'version' && { version: probe.version }),
   }
 }
@@ -150,7 +153,9 @@ function causeOf(traces: readonly Trace[], isAll: boolean, nowMs: number): Cause
           forms: [`are refused, each because ${refusal.reason}`],
           advice: refusal.remedy,
         }
-      const forms = [`lost the coordinator at ${clockTime(since_ms ?? nowMs, 'UTC')}`]
+      const forms = traces.every((one) => one.is_new)
+        ? ['have never connected']
+        : [`lost the coordinator at ${clockTime(since_ms ?? nowMs, 'UTC')}`]
       if (!isAll) return { forms, advice: `${checkShared}.`, kept: checkShared }
       const advice = "Check the coordinator's address and certificate."
       return { forms, advice, kept: 'Check its address and certificate' }

@@ -54,11 +54,13 @@ export const ReEnroll = ({ probe }: { probe: Probe }) => (
 
 type Props = { probe: Probe; button: string; title: string; children: ComponentChildren }
 
-function EnrollAgain({ probe: { id, state }, children, ...text }: Props) {
+function EnrollAgain({ probe: { id, state, version }, children, ...text }: Props) {
   const { api, publicUrl } = useSession()
   if (id === builtInProbeId) return null
   const path = apiUrl('/probes/:id/enrolment-token', { id })
-  const enroll = async () => showEnrollment(await api.post(path, { reset: state !== 'pending' }))
+  // A pending probe that has reported its version may have enrolled, and not yet connected.
+  const reset = state !== 'pending' || version !== null
+  const enroll = async () => showEnrollment(await api.post(path, { reset }))
   return (
     <Confirm {...text} act={enroll}>
       {children}
