@@ -34,6 +34,8 @@ export type StoredSettings = {
   operator_destinations: StoredDestination[]
   /** The contact whose methods were copied to the operator's destinations; `none` if set by hand. */
   operator_contact_id: string | null
+  /** Whether the on-call team wanted the customers' outages. Null until the operator has answered. */
+  team_alerts: boolean | null
   public_url: string | null
   /** Set from the announcement of a new address until the change is ended. */
   address_change: AddressChange | null
@@ -65,6 +67,7 @@ export const noSettings: StoredSettings = {
   rdap_bootstrap_url: ianaBootstrapUrl,
   operator_destinations: [],
   operator_contact_id: null,
+  team_alerts: null,
   public_url: null,
   address_change: null,
   monitored_networks: null,

@@ -25,6 +25,7 @@ import { readKnownProbes } from '../../store/monitors/derivation.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
+import { registerTeamAlerts } from './team-alerts.ts'
 
 const show = (row: ServiceLevelRow): Static<typeof ShownServiceLevel> =>
   withEtag(ServiceLevelChange, {
@@ -96,4 +97,5 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
     { summary: 'Delete a service level', description: 'Rejected while customers have it.' },
     removeServiceLevel,
   )
+  registerTeamAlerts(app, context)
 }

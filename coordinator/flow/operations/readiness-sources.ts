@@ -12,6 +12,7 @@ import { findUnwarned } from '../../core/operations/readiness/severe-warnings.ts
 import type { InstallationEvidence } from '../../core/warnings/evidence.ts'
 import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
+import { isTeamUnasked } from '../../store/access/team.ts'
 import { listUnreached } from '../../store/alerting/escalations.ts'
 import { readSchedules } from '../../store/alerting/schedules.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -106,6 +107,7 @@ export const readinessSources: Sources<Context, Read> = {
   evaluation_lag_s: { what: 'the evaluation lag', read: ({ sql }) => readEvaluationLagS(sql) },
   unreached: { what: 'the alerts that reach nobody', read: ({ sql }) => listUnreached(sql) },
   has_one_customer: { what: 'the number of customers', read: ({ sql }) => hasOneCustomer(sql) },
+  is_team_unasked: { what: 'the team policies', read: ({ sql }) => isTeamUnasked(sql) },
   outdated_responders: { what: 'the outdated responders', read: ({ sql }) => nameOutdatedResponders(sql) },
   busy_mailboxes: { what: 'the load on mailboxes', read: ({ sql }) => listBusyMailboxes(sql) },
   lacks_forward_mailbox: {

@@ -1,5 +1,6 @@
 /** The operator's team, which owns rows like a customer does, and the monitors that use its policies. */
 import { teamId, teamName } from '../../core/access/team.ts'
+import { ownCustomerId } from '../../core/operations/built-in.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 
@@ -54,3 +55,27 @@ export async function usersOfTeamPolicy(sql: Sql, id: string): Promise<string[]>
     (select name from monitors where team_policy_id = ${id} order by 1 limit 20)`
   return rows.map(({ name }) => name)
 }
+
+/** There are customers besides the operator, and nothing yet shows whether the team wants their outages. */
+export async function isTeamUnasked(sql: Sql): Promise<boolean> {
+  const rows = await sql`
+    select where exists (select from customers where deleted_at is null and id <> ${ownCustomerId})
+      and not exists (select from settings where name = 'team_alerts')
+      and not exists (select from service_levels where team_policy_id is not null)
+      and not exists (select from monitors where team_policy_id is not null)`
+  return rows.length > 0
+}
+
+export async function findFirstTeamPolicy(sql: Sql): Promise<string | undefined> {
+  const [row] = await sql<{ id: string }[]>`
+    select id from escalation_policies where customer_id = ${teamId} order by id limit 1`
+  return row?.id
+}
+
+/** Leaves out a level that only the operator's own mail has, whose outages would alert twice. */
+export const listLevelsWithoutTeam = (sql: Sql) => sql<{ id: string }[]>`
+  select id from service_levels level
+  where team_policy_id is null and coalesce((
+    select bool_or(c.id <> ${ownCustomerId}) from customers c
+    where c.service_level_id = level.id and c.deleted_at is null), true)
+  order by id`

@@ -17,6 +17,7 @@ import { IncidentRow } from './incidents/incident-row.tsx'
 import { UnwellProbes } from './locations/unwell-probes.tsx'
 import { MonitorList } from './monitors/monitor-list.tsx'
 import { ReadinessList, useReadiness } from './readiness.tsx'
+import { TeamQuestion } from './team-question.tsx'
 
 export function Overview() {
   const { state } = useSession()
@@ -32,6 +33,7 @@ export function Overview() {
       <Status />
       {isCalm ? <OnlyPath /> : <OpenIncidents />}
       {isUrgent && checklist}
+      {isCalm && readiness && <TeamQuestion readiness={readiness} onAnswered={reload} />}
       <MonitorList />
       {!isUrgent && checklist}
     </main>

@@ -194,6 +194,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'PUT /v1/settings/address-change/confirmed',
       'DELETE /v1/settings/address-change',
       'PUT /v1/settings/mail-account',
+      'PUT /v1/settings/team-alerts',
       'DELETE /v1/settings/mail-account',
       'POST /v1/settings/mail-account/test',
       'GET /v1/settings/mail-account/provider',

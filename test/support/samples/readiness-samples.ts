@@ -47,6 +47,7 @@ export const bareFacts: ReadinessFacts = {
   sms_gateways: [],
   probes: [],
   quorum_groups: [],
+  is_team_unasked: false,
   watched_domains: 0,
   evaluation_lag_s: 0,
   failing_work: [],

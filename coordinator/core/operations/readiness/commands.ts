@@ -5,7 +5,7 @@ import { type ReadinessStep, step } from './item.ts'
 const keyHint = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
 
 /** A curl command for an API call, by default a POST. */
-export function call(publicUrl: string, path: string, body: object, method?: 'PATCH'): string {
+export function call(publicUrl: string, path: string, body: object, method?: 'PATCH' | 'PUT'): string {
   const json = JSON.stringify(body).replaceAll("'", "'\\''")
   const isExposed = exposureOf(publicUrl) !== 'none'
   const base = isExposed ? `http://localhost:${new URL(publicUrl).port || 8080}` : publicUrl

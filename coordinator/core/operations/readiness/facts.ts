@@ -49,6 +49,7 @@ export type ReadinessFacts = InstallationEvidence & {
   /** The monitors with a quorum above 1. Empty if there are reference servers. */
   quorum_groups: readonly MonitorGroup[]
   watched_domains: number
+  is_team_unasked: boolean
   evaluation_lag_s: number
   monitors: {
     count: number

@@ -31,6 +31,7 @@ export const readinessTitles = {
   forward_mailbox: 'Forward mailbox',
   report_mailbox: 'DMARC mailbox',
   policies: 'Escalation policies',
+  team_alerts: 'On-call team',
   on_call_gaps: 'On-call schedules',
   contacts: 'Contact phones',
   destinations: 'Destinations',

@@ -45,6 +45,7 @@ import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { severeWarnings } from './severe-warnings.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
 import { spareLocations } from './spare-locations.ts'
+import { teamAlerts } from './team-alerts.ts'
 import { unreachedAlerts } from './unreached.ts'
 
 export type Readiness = { status: Status; items: ReadinessItem[] }
@@ -79,6 +80,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   forwardMailbox,
   reportMailbox,
   silentPolicies,
+  teamAlerts,
   onCallGaps,
   contacts,
   destinations,

@@ -19,6 +19,9 @@ nobody. Open each named monitor, and choose who is alerted.`,
 passed. [Find out why](../operation/troubleshooting.md#a-monitor-stays-pending), or pause the monitor.`,
   policies: `Every step of a policy in use needs a valid phone number or a working destination. Correct the
 contacts of the named step, or add another contact to it.`,
+  team_alerts: `You have customers, and have not said whether
+[your own team](../alerts/escalation.md#one-team-for-many-customers) wants their outages. Either answer ends
+this suggestion.`,
   on_call_gaps: `A step of a policy has nobody on call at some time in the next ${daysAhead} days. That is a
 warning only if no other step reaches anybody then. Add another step, or an override to the
 [schedule](../alerts/escalation.md#on-call-schedules).`,
