@@ -46,6 +46,11 @@ ${databaseUrl}`,
     memoryFlags: ['--max-semi-space-size=2'],
     data: ['coordinator'],
   },
+  setup: {
+    usage: '[NAME]',
+    summary: 'moves a trial into the service, gives it HTTPS, and prints a sign-in link',
+    program: 'bin/setup.ts',
+  },
   'sign-in': {
     summary: 'prints a single-use link that signs you in to the dashboard',
     help: databaseUrl,

@@ -13,7 +13,7 @@ export const groups = [
   },
   {
     title: 'Run it',
-    names: ['serve', 'sign-in', 'coordinator', 'probe', 'responder', 'doctor'],
+    names: ['serve', 'setup', 'sign-in', 'coordinator', 'probe', 'responder', 'doctor'],
     example: 'serve',
   },
   {

@@ -6,7 +6,7 @@ import { isSystemError } from '../../common/host/failure.ts'
 import { type EnvironmentFile, parseEnvironmentFile } from './environment-file.ts'
 
 /** As in deploy/systemd, for a host where systemd does not run. */
-const shipped = {
+export const shipped = {
   mailscout: { file: '/etc/mailscout/serve.env', dataDir: '/var/lib/mailscout/coordinator' },
   'mailscout-coordinator': {
     file: '/etc/mailscout/coordinator.env',

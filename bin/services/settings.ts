@@ -6,6 +6,7 @@ import { type Finding, remark } from '../../common/doctor/finding.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { shellWord } from '../../common/host/shell.ts'
 import { homeFolder } from '../../common/host/user.ts'
+import { wasHandedOver } from '../../coordinator/process/handed-over.ts'
 import { chooseSettings, mergeSettings } from './choose.ts'
 import { findService, realPathOf, type Service, type SettingsFile, type Unit } from './find.ts'
 
@@ -39,7 +40,7 @@ export function settingsFor({ words, folders, units }: Request): Settings {
   const { DATA_DIR: given, ...others } = process.env
   const explicit: Environment = given ? process.env : others
   const defaults = folders.flatMap((folder) => defaultDataDir(folder) ?? [])
-  const inUse = defaults.find(hasFiles)
+  const inUse = defaults.find((folder) => hasFiles(folder) && !wasHandedOver(folder))
   const caller = {
     isRoot,
     dataDir: given ? realPathOf(given) : undefined,

@@ -11,6 +11,7 @@ import { unreadText } from '../../common/setting-names.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { reportFailure, type Stop } from '../helpers/background.ts'
+import { refuseIfHandedOver } from '../process/handed-over.ts'
 import { isUnhandledDriverError } from '../store/db/errors.ts'
 
 /** The process exits after this long, even if shutdown has not finished. */
@@ -54,6 +55,7 @@ export async function runProcess(
 
   const prepare: Prepare = async (config, logger) => {
     log = logger
+    refuseIfHandedOver(config.dataDir)
     for (const setting of config.unread) logger.warn(unreadText(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
     // World-readable, because the embedded PostgreSQL runs as another user. The keys have their own folder.

@@ -6,13 +6,15 @@ import { tryLock } from '../../../common/folder-lock.ts'
 import type { Place } from './place.ts'
 import { isAlive, processStartTime } from './processes.ts'
 
+const ownerPathIn = (folder: string): string => join(folder, 'supervisor')
+
 /** Returns a function that releases the database. Throws CONFLICT if it is in use. */
 export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
   const lockPath = join(place.folder, 'lock')
-  const ownerPath = join(place.folder, 'supervisor')
+  const ownerPath = ownerPathIn(place.folder)
   const unlock = tryLock(lockPath)
   if (unlock === null) {
-    const pid = await runningOwner(ownerPath)
+    const pid = await runningOwner(place.folder)
     const who = pid === null ? 'Another coordinator' : `Another coordinator (process ${pid})`
     throw new MailscoutError(
       'CONFLICT',
@@ -26,8 +28,9 @@ export async function takeOwnership(place: Place): Promise<() => Promise<void>> 
 }
 
 /** Null if its process cannot be seen from here, as in another container. */
-async function runningOwner(path: string): Promise<number | null> {
-  const [pidText, startTime = ''] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
+export async function runningOwner(folder: string): Promise<number | null> {
+  const text = await readFile(ownerPathIn(folder), 'utf8').catch(() => '')
+  const [pidText, startTime = ''] = text.trim().split(' ')
   const pid = Number(pidText)
   const isRunning = pid > 0 && (await isAlive(pid)) && startTime === (await processStartTime(pid))
   return isRunning ? pid : null

@@ -1,3 +1,4 @@
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -11,4 +12,14 @@ export async function readSetUpChangeMs(sql: Sql): Promise<number | null> {
     from (select id from customers order by id limit 2) c
     left join lateral (select id from monitors where customer_id = c.id order by id limit 1) m on true`
   return only(rows).at
+}
+
+/** Whether anything would stop being tested or reported without this installation. */
+export async function isSetUp(sql: Sql): Promise<boolean> {
+  const rows = await sql`
+    select where exists (select from monitors where deleted_at is null)
+      or exists (select from contacts)
+      or exists (select from settings where name = 'operator_destinations')
+      or exists (select from probes where id <> ${builtInProbeId} and retired_at is null)`
+  return rows.length > 0
 }

@@ -8,6 +8,7 @@ const guides: [link: string, commands: string[]][] = [
   ['[Test once from a shell](../testing/one-off.md)', ['check', 'send-test']],
   ['[Read DMARC and TLS reports](../testing/deliverability.md#read-dmarc-and-tls-reports)', ['dmarc']],
   ['[Set up your first monitor](../start/first-monitor.md)', ['serve']],
+  ['[Install Mailscout](../start/install.md#debian-package)', ['setup']],
   ['[If you cannot sign in](../operation/accounts.md#if-you-cannot-sign-in)', ['sign-in']],
   ['[Run Mailscout under systemd](../operation/services.md)', ['coordinator']],
   ['[Add, service and retire probes](../operation/probes.md)', ['probe']],

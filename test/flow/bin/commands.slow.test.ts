@@ -32,6 +32,8 @@ test.each([
     'DATA_DIR=file/data MAILSCOUT_COORDINATORS=ws://127.0.0.1:1 $mailscout probe',
     'file/data: not a directory',
   ],
+  ['mkdir trial; touch trial/moved-to-service; DATA_DIR=trial $mailscout serve', 'now runs as the service'],
+  ['$mailscout setup one.example two.example', 'it takes one name'],
   ['mkdir gone; cd gone; rmdir ../gone; $mailscout sign-in', 'the current folder no longer exists'],
 ])('%s ends with a plain message', async (script, message) => {
   const { hasFailed, output } = await run(script)

@@ -27,16 +27,16 @@ export function addSettings(machine: Machine, file: string, lines: readonly stri
   )
 }
 
-export function configureOneHost(machine: Machine): void {
-  addSettings(machine, 'serve.env', [
-    `MAILSCOUT_OPERATOR_KEY=${operatorKey}`,
-    `MAILSCOUT_BACKUP_PASSPHRASE="${passphrase}"`,
-    'MAILSCOUT_ALLOW_TARGETS=127.0.0.1',
-    'MAILSCOUT_NTP=off',
-    // A printed SMS then counts as delivered, so that the doctor finds no fault.
-    'MAILSCOUT_TRIAL=on',
-  ])
-}
+export const trialSettings = [
+  `MAILSCOUT_OPERATOR_KEY=${operatorKey}`,
+  `MAILSCOUT_BACKUP_PASSPHRASE="${passphrase}"`,
+  'MAILSCOUT_ALLOW_TARGETS=127.0.0.1',
+  'MAILSCOUT_NTP=off',
+  // A printed SMS then counts as delivered, so that the doctor finds no fault.
+  'MAILSCOUT_TRIAL=on',
+]
+
+export const configureOneHost = (machine: Machine): void => addSettings(machine, 'serve.env', trialSettings)
 
 /** The command for a request, whose response goes through a jq filter. */
 export function request(path: string, filter: string, body?: object): string {

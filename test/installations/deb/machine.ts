@@ -135,9 +135,10 @@ export class Machine {
     await this.#boot()
   }
 
-  /** Kills all processes at once, and boots again. */
-  async crash(): Promise<void> {
+  /** Kills all processes at once, and boots again once `meanwhile` has ended. */
+  async crash(meanwhile?: () => Promise<unknown>): Promise<void> {
     await this.#cutPower()
+    await meanwhile?.()
     await this.#boot()
   }
 

@@ -25,14 +25,14 @@ export default (release: Release) =>
     const machine = await Machine.start(t, release, 'one-host')
     installPostfix(machine)
     const installed = machine.apt(`install ${packages.server}`)
-    const link = machine.run('sudo mailscout sign-in')
+    const link = machine.run('sudo mailscout setup')
     const settingsMode = machine.run('stat -c %a:%U /etc/mailscout/serve.env || true')
     configureOneHost(machine)
     machine.run('systemctl restart mailscout')
     const history = await monitorPostfix(machine)
 
     await t.test('after the installation, one command gives a link, and the settings are private', () => {
-      assert.match(installed, /sudo mailscout sign-in/)
+      assert.match(installed, /sudo mailscout setup/)
       assert.match(link, /http:\/\/localhost:8080/)
       assert.equal(settingsMode, '600:root')
     })

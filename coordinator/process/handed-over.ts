@@ -1,0 +1,17 @@
+/** A trial whose data the service has taken over must not run again, or both would test and alert. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { MailscoutError } from '../../common/errors.ts'
+
+export const handOverNote = (dataDir: string): string => join(dataDir, 'moved-to-service')
+
+export const wasHandedOver = (dataDir: string): boolean => existsSync(handOverNote(dataDir))
+
+export function refuseIfHandedOver(dataDir: string): void {
+  if (!wasHandedOver(dataDir)) return
+  throw new MailscoutError(
+    'CONFIG_INVALID',
+    'This installation now runs as the service "mailscout", and a second copy would alert too. To sign in, ' +
+      `run "sudo mailscout sign-in". For a new trial, delete ${dataDir}, or set another DATA_DIR.`,
+  )
+}
