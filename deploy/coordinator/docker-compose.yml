@@ -1,5 +1,6 @@
 # Two coordinators behind a proxy that gets its own certificate, and their database. Settings are in .env:
-# docs/start/install.md.
+# docs/start/install.md. Besides the required ones, set MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_HEARTBEAT_URL, so that
+# you hear when Mailscout fails or this host dies, and MAILSCOUT_RETURN_DOMAINS for the probes' domain.
 
 x-coordinator: &coordinator
   image: mailscout

@@ -24,6 +24,7 @@ const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
   deferrals: [rspamd, ['postgrey', '/usr/sbin/postgrey']],
   deliverability: [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
   'dmarc-reports': [rspamd, ['redis-server', '/usr/bin/redis-server']],
+  'empty-host': [...machinePackages, ['pebble', '/usr/bin/pebble']],
   'event-sink': winePackages,
   forwards: [['dovecot-sieve', '/usr/bin/sievec']],
   imail: winePackages,
