@@ -23,6 +23,11 @@ await runProcess({ isCommand: false }, async (prepare) => {
     onStep: (step) => options.write(`  ${stepTexts[step]} …\n`),
     oneHost: { probe, isInteractive: process.stdout.isTTY === true },
   })
-  options.write(greeting(config, running))
+  if (config.https === null) options.write(greeting(config, running))
+  else options.write(`  monitoring, and setting up HTTPS for ${config.https.name} …\n`)
+  // Only the greeting waits for the certificate, because its link depends on it.
+  void running.httpsOutcome?.then((status) =>
+    options.write(greeting(config, running, { status, nowMs: systemRuntime.wallMs() })),
+  )
   return running
 })

@@ -5,6 +5,7 @@
  * test/unit/common/setting-names.test.ts keeps the list complete.
  */
 export const prefixedSettings: readonly string[] = [
+  'MAILSCOUT_ACME_URL',
   'MAILSCOUT_ALLOW_HTTP_FROM',
   'MAILSCOUT_ALLOW_TARGETS',
   'MAILSCOUT_BACKUP_DIR',
@@ -18,6 +19,8 @@ export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_ENROLMENT_TOKEN',
   'MAILSCOUT_EXIT_ON_HANG',
   'MAILSCOUT_HEARTBEAT_URL',
+  'MAILSCOUT_HOST_NAME',
+  'MAILSCOUT_HTTPS_PORTS',
   'MAILSCOUT_INBOX',
   'MAILSCOUT_LOSS_WAIT_S',
   'MAILSCOUT_NTP',

@@ -15,6 +15,7 @@ import { ensureServiceLevels } from './api/access/presets.ts'
 import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
+import type { HttpsStatus } from './core/https/status.ts'
 import { lostKeyText } from './core/operations/root-key.ts'
 import type { Problem } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
@@ -33,6 +34,7 @@ import { BuiltInProbe } from './process/built-in/supervisor.ts'
 import { type DatabaseSource, startDatabaseSource } from './process/database-source.ts'
 import { startHangWatch } from './process/hangs/watch.ts'
 import { startHeartbeat } from './process/heartbeat.ts'
+import { OwnHttps } from './process/https/own-https.ts'
 import { GatewayReach } from './process/self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './process/self-monitoring/watchdog.ts'
 import { serve, setupOf } from './process/serving.ts'
@@ -57,6 +59,8 @@ export type RunningCoordinator = {
   /** The token of a sign-in link; null if none was made. */
   signInToken: string | null
   publicUrl: string
+  /** Only with a host name. Resolves once HTTPS works, or it is known why it does not. */
+  httpsOutcome?: Promise<HttpsStatus> | undefined
 }
 
 export type StartStep = 'database' | 'tables' | 'services'
@@ -105,10 +109,11 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
     })
     findProblem = started.findProblem
-    const { signInToken, publicUrl } = started
+    const { signInToken, publicUrl, httpsOutcome } = started
     return {
       signInToken,
       publicUrl,
+      httpsOutcome,
       stop: async () => void (await Promise.all([watchdog.stop(), started.stop().finally(stopHangWatch)])),
     }
   } catch (error) {
@@ -133,6 +138,7 @@ function createSettings(
       smtp: config.smtp,
       operator_phone: config.operatorPhone,
       public_url: config.hasPublicUrl ? config.publicUrl : null,
+      ...(config.https && { has_host_name: true }),
       heartbeat_url: config.heartbeatUrl?.href ?? null,
       return_domains: config.returnDomains.length === 0 ? null : config.returnDomains,
       rdap_enabled: config.rdap.isEnabled,
@@ -229,7 +235,17 @@ async function startOnce(
     if (replica) stops.push(replica.close)
     const certificates = watchAccountCertificates(settings, runtime)
     stops.push(certificates.stop)
-    const setup = setupOf(config, { publicUrl, settings, builtIn, backups, replica, keys, certificates })
+    const https = config.https ? new OwnHttps(config.https, config, context) : undefined
+    const setup = setupOf(config, {
+      publicUrl,
+      settings,
+      builtIn,
+      backups,
+      replica,
+      keys,
+      certificates,
+      https,
+    })
     const parts = { ...managing, replica, setup }
     options.onStep?.('services')
     const pools = startWorkerPools(parts, config)
@@ -245,13 +261,13 @@ async function startOnce(
     stops.push(workers.stop, pools.stop)
     // Before the API answers, so that it knows who makes the backups.
     stops.push(await backups.start())
-    await serve({ ...sharing, dueRows: workers.dueRows }, config, stops)
+    await serve({ ...sharing, dueRows: workers.dueRows }, config, stops, https)
     if (builtIn) stops.push(builtIn.start())
     const findProblem = (): Problem | null => {
       const kind = database.problem()
       return kind === null ? workers.findProblem() : { kind, since_ms: runtime.monotonicMs() }
     }
-    return { stop, findProblem, signInToken, publicUrl: publicUrl() }
+    return { stop, findProblem, signInToken, publicUrl: publicUrl(), httpsOutcome: https?.outcome }
   } catch (error) {
     await stop()
     throw error

@@ -25,6 +25,7 @@ import { readPhone } from './core/notifications/sms/phone-numbers.ts'
 import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
 import { parseAllowHttpFrom } from './settings/allow-http.ts'
 import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
+import { type HttpsSettings, readHttpsSettings } from './settings/https.ts'
 import { parseSecretKeys, type SecretKeySettings } from './settings/keys/secret-keys.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { parseSwitch, readBootstrapUrl } from './settings/rdap.ts'
@@ -50,6 +51,8 @@ export type CoordinatorConfig = SecretKeySettings & {
   publicUrl: string
   /** False: `publicUrl` is the default, and a stored one replaces it. */
   hasPublicUrl: boolean
+  /** Null: Mailscout has no name, and speaks only plain HTTP. */
+  https: HttpsSettings | null
   trustedProxies: TrustedProxies
   allowHttpFrom: ReturnType<typeof parseAllowHttpFrom>
   operatorKey: string | null
@@ -93,6 +96,8 @@ export function readCoordinatorConfig(
   const port = settings.integer('PORT', 8080, { min: 1, max: 65_535 })
   const dataDir = resolve(settings.verbatim('DATA_DIR') ?? './data')
   const allowTargets = settings.parsed<string[] | null>('MAILSCOUT_ALLOW_TARGETS', null, parseAllowedTargets)
+  const publicUrl = settings.parsed<string | null>('PUBLIC_URL', null, parsePublicUrl)
+  const https = readHttpsSettings(settings, { port, publicUrl })
   const config: CoordinatorConfig = {
     port,
     host: settings.parsed('HOST', '0.0.0.0', parseHost),
@@ -104,8 +109,9 @@ export function readCoordinatorConfig(
     ),
     poolSizes: readPoolSizes(settings),
     programPath: environment.PATH ?? '',
-    publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
-    hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
+    publicUrl: https?.url ?? publicUrl ?? `http://localhost:${port}`,
+    hasPublicUrl: https !== null || publicUrl !== null,
+    https,
     trustedProxies: settings.parsed('MAILSCOUT_TRUSTED_PROXIES', defaultProxies, parseTrustedProxies),
     allowHttpFrom: settings.parsed('MAILSCOUT_ALLOW_HTTP_FROM', [], parseAllowHttpFrom),
     operatorKey: settings.parsed(

@@ -1,6 +1,6 @@
 /** What `mailscout serve` prints while it starts, and once it is ready. */
 import type { RunningCoordinator, StartStep } from '../../coordinator/app.ts'
-import { signInAddress } from '../../coordinator/commands/sign-in-address.ts'
+import { type HttpsNow, signInAddress } from '../../coordinator/commands/sign-in-address.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { signInLinkTerms, signInUrl } from '../../coordinator/manage/access/sign-in-links.ts'
 
@@ -12,8 +12,12 @@ export const stepTexts: Record<StartStep, string> = {
   services: 'starting the dashboard and the probe',
 }
 
-export function greeting(config: CoordinatorConfig, { publicUrl, signInToken }: RunningCoordinator): string {
-  const { base, notes: howToConnect } = signInAddress(publicUrl, config)
+export function greeting(
+  config: CoordinatorConfig,
+  { publicUrl, signInToken }: RunningCoordinator,
+  https?: HttpsNow,
+): string {
+  const { base, notes: howToConnect, trouble } = signInAddress(publicUrl, config, https)
   const urlLine = signInToken === null ? `Dashboard   ${base}` : `Sign in     ${signInUrl(base, signInToken)}`
   const notes = [
     signInToken === null
@@ -21,13 +25,14 @@ export function greeting(config: CoordinatorConfig, { publicUrl, signInToken }: 
       : `The link ${signInLinkTerms}. For a new one, run "${command}".`,
     ...howToConnect,
   ]
+  const paragraphs = trouble.length === 0 ? [notes] : [trouble, notes]
   return `
   Mailscout is running.
 
     ${urlLine}
     Data        ${config.dataDir}
 
-  ${notes.join('\n  ')}
+  ${paragraphs.map((lines) => lines.join('\n  ')).join('\n\n  ')}
 
 `
 }

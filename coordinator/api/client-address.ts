@@ -1,9 +1,10 @@
 /** The one rule for the address of a request's client. No other header of a proxy can set it. */
 import type { IncomingMessage } from 'node:http'
 import { isIP, SocketAddress } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import { ipv6Groups, unmapped } from '../../common/smtp/address-policy.ts'
-import type { TrustedProxies } from '../settings/trusted-proxies.ts'
+import { parseTrustedProxies, type TrustedProxies } from '../settings/trusted-proxies.ts'
 
 export type Client = {
   /** Always an IP address in its usual notation, or `unknown` if the connection has already been reset. */
@@ -12,11 +13,20 @@ export type Client = {
   network: string
 }
 
+/** Whether the request came to Mailscout's own HTTPS port. */
+export const isOverTls = ({ socket }: Pick<IncomingMessage, 'socket'>): boolean => socket instanceof TLSSocket
+
+const noProxies = parseTrustedProxies('none')
+
+/** No proxy is in front of the HTTPS port, though a forwarded port can make the internet look private. */
+const proxiesFor = (request: Pick<IncomingMessage, 'socket'>, proxies: TrustedProxies): TrustedProxies =>
+  isOverTls(request) ? noProxies : proxies
+
 /** Sets `request.client`. It runs first, because a closed socket no longer knows its peer. */
 export function identifyClients(app: FastifyInstance, proxies: TrustedProxies): void {
   app.addHook('onRequest', async (request) => {
     const forwardedFor = String(request.headers['x-forwarded-for'] ?? '')
-    request.client = clientOf(request.socket.remoteAddress ?? '', forwardedFor, proxies)
+    request.client = clientOf(request.socket.remoteAddress ?? '', forwardedFor, proxiesFor(request, proxies))
   })
 }
 
@@ -39,7 +49,7 @@ export function clientOf(peer: string, forwardedFor: string, proxies: TrustedPro
 /** The client's address, or null if that is known to be an untrusted proxy's or a CDN's (RFC 8586). */
 export function originOf({ headers, socket }: IncomingMessage, proxies: TrustedProxies): string | null {
   const forwardedFor = String(headers['x-forwarded-for'] ?? '')
-  const { address } = clientOf(socket.remoteAddress ?? '', forwardedFor, proxies)
+  const { address } = clientOf(socket.remoteAddress ?? '', forwardedFor, proxiesFor({ socket }, proxies))
   const first = readAddress(forwardedFor.replace(/,.*/, '').trim())
   if (first !== undefined && first !== address) return null
   const mayBeCdn = headers['cdn-loop'] !== undefined && !forwardedFor.includes(',')

@@ -41,7 +41,9 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
     reach(
       'public address',
       publicUrl,
-      'Check the public URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
+      config.https === null
+        ? 'Check the public URL, its DNS record and certificate, and that the proxy forwards WebSockets.'
+        : 'See "Public URL" below. If that is fine, check the DNS record, and that port 443 is open.',
       config.network.proxies,
     ),
     readiness(local, config, runtime),

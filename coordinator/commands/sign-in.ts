@@ -9,6 +9,7 @@ import { openInstalled } from '../process/database-source.ts'
 import { secretKeysFrom } from '../settings/keys/secret-keys.ts'
 import { openSettings } from '../settings/stored.ts'
 import { readSettingRows } from '../store/settings/settings.ts'
+import { awaitHttps } from './await-https.ts'
 import { atInstalledDatabase } from './backup.ts'
 import { signInAddress } from './sign-in-address.ts'
 
@@ -28,7 +29,10 @@ export async function printSignInLink(options: CoordinatorOptions): Promise<void
     try {
       const stored = openSettings(secretKeysFrom(config, runtime)(), await readSettingRows(database.system))
       const publicUrl = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl
-      const { base, notes } = signInAddress(publicUrl, config)
+      const status = config.https && (await awaitHttps(options, config.https, database.system))
+      const https = config.https ? { status, nowMs: runtime.wallMs() } : undefined
+      const { base, notes, trouble } = signInAddress(publicUrl, config, https)
+      if (trouble.length > 0) write(`${trouble.join('\n')}\n\n`)
       const token = await database.system.begin((sql) => createSignInLink(sql, runtime))
       write(`Sign in with this link. It ${signInLinkTerms}:\n\n  ${signInUrl(base, token)}\n\n`)
       if (notes.length > 0) write(`${notes.join('\n')}\n\n`)

@@ -18,6 +18,7 @@ import type { Replica } from '../store/db/replica.ts'
 import type { DueRows } from '../store/queues/due-rows.ts'
 import type { DailyBackup } from './backup/daily.ts'
 import type { BuiltInProbe } from './built-in/supervisor.ts'
+import type { OwnHttps } from './https/own-https.ts'
 import { createMetrics } from './metrics.ts'
 
 type Parts = {
@@ -28,10 +29,11 @@ type Parts = {
   replica: Replica | undefined
   keys: CoordinatorKeys
   certificates: { seen(): OwnCertificate[] }
+  https?: OwnHttps | undefined
 }
 
 export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
-  const { publicUrl, settings, builtIn, backups, replica, keys, certificates } = parts
+  const { publicUrl, settings, builtIn, backups, replica, keys, certificates, https } = parts
   // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
   const { dnsServers, isDemo, unread, dataDir, retentionDays } = config
   return {
@@ -53,6 +55,9 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
     get accountCertificates() {
       return certificates.seen()
     },
+    get https() {
+      return https?.status
+    },
     makesBackups: config.backups.keep > 0,
     backupMaker: backups,
     ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
@@ -64,7 +69,12 @@ type Serving = Omit<ServerOptions, 'version' | 'registry' | 'webRoot' | 'respond
   dueRows: readonly DueRows[]
 }
 
-export async function serve(context: Serving, config: CoordinatorConfig, stops: Stop[]): Promise<void> {
+export async function serve(
+  context: Serving,
+  config: CoordinatorConfig,
+  stops: Stop[],
+  https?: OwnHttps,
+): Promise<void> {
   const { keys, setup, heavyWork } = context
   const metrics = createMetrics(context, () => readinessFrom(heavyWork))
   const built = join(import.meta.dirname, '../../dist')
@@ -88,6 +98,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
   await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {
     throw new MailscoutError('CONFLICT', `PORT ${config.port} cannot be used: ${errorMessage(error)}`)
   })
+  if (https) stops.push(await https.start(server.server))
   context.logger.info(
     { port: config.port, url: setup.publicUrl, version, root_key: keys.rootX },
     'coordinator ready',

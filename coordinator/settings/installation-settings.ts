@@ -36,6 +36,8 @@ export type FromEnvironment = {
   smtp: SmtpAccount | null
   operator_phone: string | null
   public_url: string | null
+  /** The public URL comes from MAILSCOUT_HOST_NAME. */
+  has_host_name?: true
   heartbeat_url: string | null
   return_domains: string[] | null
   rdap_enabled: boolean | null

@@ -3,6 +3,7 @@ import type { Registry } from '@prometheus-io/client'
 import { Type } from 'typebox'
 import { nameSchemas } from '../../contract/names.ts'
 import { field, Text } from '../../contract/schemas.ts'
+import { isOverTls } from '../client-address.ts'
 import type { ApiServer } from '../context.ts'
 import { describeProblem, sendProblem } from '../problem.ts'
 
@@ -64,7 +65,9 @@ export function registerOperations(
     summary: 'Get Prometheus metrics',
     produces: ['text/plain'],
   }
-  app.get('/metrics', { schema: { ...metrics, response: { 200: Metrics } } }, async (_request, reply) =>
-    reply.type(context.registry.contentType).send(await context.registry.metrics()),
-  )
+  app.get('/metrics', { schema: { ...metrics, response: { 200: Metrics } } }, async (request, reply) => {
+    // They need no key, and the HTTPS port is open to the internet.
+    if (isOverTls(request)) return reply.callNotFound()
+    return reply.type(context.registry.contentType).send(await context.registry.metrics())
+  })
 }

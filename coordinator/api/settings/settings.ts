@@ -8,7 +8,13 @@ import { showAccount, showMailAccount } from '../../manage/access/account-login.
 import type { Tx } from '../../manage/actor.ts'
 import { shownMethods } from '../../manage/notifications/destinations.ts'
 import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
-import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/settings/settings.ts'
+import {
+  changeSettings,
+  readStored,
+  type SavedSettings,
+  variableOf,
+  variables,
+} from '../../manage/settings/settings.ts'
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
@@ -73,7 +79,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       locked: {
         sms_gateways: environment.sms_gateways && variables.sms_gateways,
         references: environment.references && variables.references,
-        public_url: environment.public_url && variables.public_url,
+        public_url: environment.public_url && variableOf('public_url', environment),
         destination_networks: environment.destination_networks && variables.destination_networks,
         heartbeat_url: environment.heartbeat_url && variables.heartbeat_url,
         return_domains: environment.return_domains && variables.return_domains,

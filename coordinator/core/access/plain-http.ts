@@ -24,8 +24,8 @@ export function exposureOf(url: string): 'none' | 'possible' | 'certain' {
   return /^\[|^[\d.]+$/.test(hostname) ? 'certain' : 'possible'
 }
 
-/** `url` is the near end, and `target` the coordinator as its own host reaches it. */
-export type Tunnel = { command: string; url: string; target: string }
+/** `url` is the near end. */
+export type Tunnel = { command: string; url: string }
 
 /** To a coordinator that listens on this address and port. */
 export function tunnelTo(host: string, port: number): Tunnel {
@@ -34,8 +34,7 @@ export function tunnelTo(host: string, port: number): Tunnel {
   // Only root can listen below 1024.
   const near = port < 1024 ? 8080 : port
   const forward = target.startsWith('[') ? `'${near}:${target}'` : `${near}:${target}`
-  return { command: `ssh -L ${forward} USER@HOST`, url: `http://localhost:${near}`, target }
+  return { command: `ssh -L ${forward} USER@HOST`, url: `http://localhost:${near}` }
 }
 
-export const caddyfileFor = (target: string): string =>
-  `mailscout.example {\n  respond /metrics 404\n  reverse_proxy ${target}\n}`
+export const hostNameSetting = 'MAILSCOUT_HOST_NAME=mailscout.example'

@@ -9,6 +9,7 @@ import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { Trace } from '../fleet/probe-problems/shared.ts'
 import type { Dependents } from '../fleet/probe-problems/too-old.ts'
 import type { QuorumLoss } from '../fleet/quorum-loss.ts'
+import type { HttpsStatus } from '../https/status.ts'
 import type { OfferedMail } from '../loss/rejections.ts'
 import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate } from '../monitors/certificates.ts'
@@ -186,6 +187,8 @@ export interface InstallationEvidence {
   offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
   /** Without those of the probes, which are in their health reports. */
   account_certificates?: readonly OwnCertificate[] | undefined
+  /** Only with MAILSCOUT_HOST_NAME. */
+  https?: HttpsStatus | undefined
   backups: DailyBackups | null
   upgrade?: Upgrade | null
   lost_key?: LostKey | null

@@ -14,6 +14,7 @@ import { certificateExpiring } from './kinds/installation/certificate.ts'
 import { diskFilling } from './kinds/installation/disk.ts'
 import { forwardMailboxFailing } from './kinds/installation/forward-mailbox.ts'
 import { forwardsRefused } from './kinds/installation/forwards-refused.ts'
+import { httpsFailing } from './kinds/installation/https.ts'
 import { keyLost } from './kinds/installation/lost-key.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
 import { replicaUnused } from './kinds/installation/replica.ts'
@@ -117,6 +118,7 @@ const bySubject = {
     replica: replicaUnused,
     signing_certificate: certificateExpiring,
     account_certificate: accountCertificate,
+    https: httpsFailing,
     key_lost: keyLost,
     ...reportWarnings.installation,
     forward_mailbox: forwardMailboxFailing,

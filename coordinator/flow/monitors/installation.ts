@@ -6,6 +6,7 @@
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
 import { channelsWithoutAccount, type LiveSettings } from '../../channels/live-settings.ts'
+import type { HttpsStatus } from '../../core/https/status.ts'
 import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { smsDelivery } from '../../core/notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
@@ -27,6 +28,8 @@ export type SetupFacts = {
   /** Only with an offline root key: when `coordinator.crt` expires. */
   certifiedUntilMs?: number | undefined
   readonly accountCertificates?: readonly OwnCertificate[]
+  /** Only with MAILSCOUT_HOST_NAME. */
+  readonly https?: HttpsStatus | undefined
   lostKey?: LostKey | null
   /** This coordinator makes the backups unless another one does. */
   makesBackups?: boolean

@@ -54,6 +54,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     what: "the accounts' certificates",
     read: ({ setup }) => setup.accountCertificates,
   },
+  https: { what: 'the state of HTTPS', read: ({ setup }) => setup.https },
   lost_key: { what: 'the keys', read: ({ setup }) => setup.lostKey ?? null },
   ...featureSources,
   backups: {

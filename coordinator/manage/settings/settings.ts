@@ -69,6 +69,9 @@ export const variables = {
   rdap_bootstrap_url: 'MAILSCOUT_RDAP_BOOTSTRAP_URL',
 }
 
+export const variableOf = (name: keyof typeof variables, { has_host_name }: FromEnvironment): string =>
+  name === 'public_url' && has_host_name ? 'MAILSCOUT_HOST_NAME' : variables[name]
+
 export const readStored = async ({ sql, secretKeys }: Tx): Promise<StoredSettings> => ({
   ...noSettings,
   ...openSettings(secretKeys(), await readSettingRows(sql)),
@@ -151,7 +154,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
     if (!isDeepStrictEqual(change[name], shown[name]))
       throw fieldError(
         name,
-        `is set by ${variables[name]}: change it there, or remove that variable`,
+        `is set by ${variableOf(name, environment)}: change it there, or remove that variable`,
         'CONFLICT',
       )
     delete rest[name]

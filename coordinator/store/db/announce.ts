@@ -17,6 +17,8 @@ export type Channels = {
   /** Notifications are due. */
   pages: undefined
   settings: undefined
+  /** `mailscout sign-in` asks for an attempt to get the certificate. */
+  https: undefined
   /** This status page or its updates have changed. A null id means that the shared branding has changed. */
   status_page: { id: string | null }
   /** Monitors need assignments. */

@@ -9,7 +9,7 @@ import { serverReportsPath } from '../../../contract/reporters/reporters.ts'
 import { tunnelTo } from '../../../core/access/plain-http.ts'
 import { phonePath } from '../../../flow/notifications/phone-link.ts'
 import { feedPath } from '../../alerting/schedule-feed.ts'
-import { readAddress } from '../../client-address.ts'
+import { isOverTls, readAddress } from '../../client-address.ts'
 import { describeProblem, sendProblem } from '../../problem.ts'
 import { linksOf, maySignInFrom, type PeerRules } from './peer.ts'
 import { refusalHeaders, refusalPage, refusalText } from './refusal.ts'
@@ -42,7 +42,7 @@ export function refusePlainHttp(app: FastifyInstance, rules: PeerRules, runtime:
   }
   app.addHook('onRequest', async (request, reply) => {
     const peer = request.socket.remoteAddress ?? ''
-    if (isOpen(request) || maySignInFrom(peer, rules, links)) return
+    if (isOverTls(request) || isOpen(request) || maySignInFrom(peer, rules, links)) return
     const bound = (app.server.address() as AddressInfo | null) ?? { address: '0.0.0.0', port: 8080 }
     const refusal = { peer: readAddress(peer) ?? 'unknown', tunnel: tunnelTo(bound.address, bound.port) }
     if (request.headers.accept?.includes('text/html'))

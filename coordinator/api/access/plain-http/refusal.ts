@@ -1,6 +1,6 @@
 /** What a refused peer is told: a page without external resources for a browser, and a text for a program. */
 import { join } from 'node:path'
-import { caddyfileFor, type Tunnel } from '../../../core/access/plain-http.ts'
+import { hostNameSetting, type Tunnel } from '../../../core/access/plain-http.ts'
 import { html, inlineStyle } from '../../../helpers/html.ts'
 
 type Refusal = { peer: string; tunnel: Tunnel }
@@ -18,7 +18,7 @@ export const refusalHeaders = {
 
 export const refusalText = ({ peer, tunnel }: Refusal): string =>
   `Mailscout refuses plain HTTP from the public address ${peer}, because keys and passwords would cross ` +
-  `the internet unencrypted. Use HTTPS through a reverse proxy, or run "${tunnel.command}" and use ` +
+  `the internet unencrypted. Use HTTPS, which MAILSCOUT_HOST_NAME sets up, or run "${tunnel.command}" and use ` +
   `${tunnel.url}. If that address is your HTTPS proxy, add it to MAILSCOUT_TRUSTED_PROXIES. To accept the ` +
   `risk, set MAILSCOUT_ALLOW_HTTP_FROM=${peer}. Replace any key that you have sent unencrypted`
 
@@ -45,11 +45,11 @@ the way. Monitoring and the links in alerts are not affected.</p>
 <p>Then open <code>${tunnel.url}</code>. If you came by a sign-in link or an invitation, put that address in
 front of its <code>/#</code>. This visit has not used it up.</p>
 <h2>For good: HTTPS</h2>
-<p>Point a DNS name at the host, and run a reverse proxy there. Caddy gets a certificate by itself, with this
-Caddyfile:</p>
-<pre>${caddyfileFor(tunnel.target)}</pre>
+<p>Point a DNS name at the host, and open ports 80 and 443. Add the name to Mailscout's environment, and
+restart Mailscout. It then gets its own certificate:</p>
+<pre>${hostNameSetting}</pre>
 <p><a href="${rootFrom(path)}manual/docs/operation/network.html#add-https">The manual has each step</a>,
-also for nginx.</p>
+also for a reverse proxy.</p>
 <h2>If ${peer} is your HTTPS proxy</h2>
 <p>Add it to this list in Mailscout's environment, and restart Mailscout:</p>
 <pre>MAILSCOUT_TRUSTED_PROXIES=<wbr>${peer}</pre>

@@ -1,6 +1,13 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
-import { caddyfileFor, exposureOf, isLocal } from '../../access/plain-http.ts'
+import { exposureOf, hostNameSetting, isLocal } from '../../access/plain-http.ts'
+import {
+  findingText,
+  type HttpsStatus,
+  isServing,
+  nextAttemptText,
+  problemWords,
+} from '../../https/status.ts'
 import { isConsole } from '../../notifications/sms/delivery.ts'
 import { call, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -32,38 +39,48 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
 }
 
 export function publicAddress(facts: ReadinessFacts): ReadinessItem {
-  const { public_url: url } = facts
+  const { public_url: url, https } = facts
+  if (https) return ownHttps(url, https, facts.now_ms)
   if (exposureOf(url) !== 'none')
     return item('public_url', 'warning', `The public URL is ${url}, which has no HTTPS.`, {
       consequence:
         'Others on the way can read the links in alerts, and use them. Signing in from a public address ' +
         'is refused, unless MAILSCOUT_ALLOW_HTTP_FROM allows it.',
-      steps: addingHttps(url),
+      steps: addingHttps,
     })
   if (!isLocal(url)) return item('public_url', 'ok', `The public URL is ${url}.`)
   if (facts.isDemo && facts.gateways.every(isConsole))
     return item('public_url', 'ok', `${url}: everything runs on this machine (demo).`)
   return item('public_url', 'warning', `The public URL is ${url}, which only works on this machine.`, {
     consequence: 'Links in alerts do not work, and remote probes cannot connect.',
-    steps: addingHttps(url),
+    steps: addingHttps,
   })
 }
 
-function addingHttps(url: string): ReadinessStep[] {
-  // The proxy needs port 80 for itself, so without a port in the URL, Mailscout is or will be on its default.
-  const port = new URL(url).port || '8080'
-  return [
-    step(
-      `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
-      'Caddyfile',
-      caddyfileFor(`127.0.0.1:${port}`),
-    ),
-    step(
-      "Set the public URL under Settings, or in Mailscout's environment:",
-      'Setting',
-      'PUBLIC_URL=https://mailscout.example',
-    ),
-  ]
+const addingHttps = [
+  step(
+    'Point a DNS name at this host, open ports 80 and 443, and restart Mailscout with the name in its ' +
+      'environment. It then gets its own certificate:',
+    'Setting',
+    hostNameSetting,
+  ),
+  step('If you use a reverse proxy instead, set its address as the public URL under Settings.'),
+]
+
+/** Unlike the fault, it also shows a single failed renewal. */
+function ownHttps(url: string, https: HttpsStatus, nowMs: number): ReadinessItem {
+  const { name, problem } = https
+  const works = isServing(https, nowMs)
+  const finding = findingText(https, nowMs)
+  if (works && problem === null)
+    return item('public_url', 'ok', `The public URL is ${url}. ${finding} Mailscout renews it by itself.`)
+  return item('public_url', 'warning', finding, {
+    consequence: `${works ? 'Once it has expired, links' : 'Links'} in alerts do not work, and probes cannot connect to ${url}.`,
+    steps: [
+      ...(problem ? [step(problemWords(name, problem).remedy)] : []),
+      step(nextAttemptText(https, nowMs)),
+    ],
+  })
 }
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {

@@ -24,7 +24,8 @@ export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
         <p class="notice tone-idle" role="note">
           <span>
             Only a probe on this host can reach {publicUrl}. For other hosts, set <code>{variable}</code> to
-            the address of your HTTPS proxy, and restart Mailscout.
+            the address of your HTTPS proxy, or replace it with <code>MAILSCOUT_HOST_NAME</code>. Then restart
+            Mailscout.
           </span>
         </p>
         {children}
@@ -33,7 +34,7 @@ export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
   return (
     <Question
       title="Where can the probe reach Mailscout?"
-      about={`Other hosts cannot reach ${publicUrl}. Enter the address of your HTTPS proxy.`}
+      about={`Other hosts cannot reach ${publicUrl}. Set MAILSCOUT_HOST_NAME for HTTPS, or enter your proxy’s address.`}
     >
       <Form
         request="PATCH /settings"

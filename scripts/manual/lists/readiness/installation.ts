@@ -21,7 +21,8 @@ database, or [add a coordinator](../operation/sizing.md).`,
 item suggests the name that you probably meant. Rename or remove the variable, and restart Mailscout.`,
   public_url: `The public URL works only on this machine, so links in alerts fail and remote probes cannot
 connect. Or it has no HTTPS, and is neither a private address nor a local name such as \`scout.lan\`.
-[Add HTTPS](../operation/network.md#add-https), and enter the new address under **Settings → Public URL**.`,
+[Add HTTPS](../operation/network.md#add-https). With a host name, the item shows when the certificate expires,
+or [why there is none](../operation/network.md#if-there-is-no-certificate).`,
   root_key: `You have [replaced the root key](../operation/backups.md#replace-the-root-key), and a probe or a
 responder does not use the new key yet. Give each named probe a new token. Then run the item's command on each
 named mail server, because those round trips send no alerts until then.`,

@@ -28,6 +28,16 @@ const { port, publicUrl, dataDir, backups, singleSignOn } = coordinator.config
 const access: Described = {
   PORT: 'the port of the dashboard, the API and the probe link',
   HOST: 'the address to listen on',
+  MAILSCOUT_HOST_NAME:
+    'the DNS name for which Mailscout [gets its own certificate](../operation/network.md#add-https)',
+  MAILSCOUT_ACME_URL: {
+    default: "Let's Encrypt",
+    meaning: 'the ACME directory of the certificate authority',
+  },
+  MAILSCOUT_HTTPS_PORTS: {
+    default: code('80,443'),
+    meaning: 'the local ports to which ports 80 and 443 of that name are forwarded',
+  },
   PUBLIC_URL: {
     default: code(publicUrl.replace(`${port}`, 'PORT')),
     meaning: 'where browsers, phones and probes reach the coordinator',

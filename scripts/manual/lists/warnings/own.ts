@@ -88,6 +88,13 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
       certificate expires within 14 days, or a probe's last certificate within 3.`,
     todo: 'Sign a new certificate with the root key. A coordinator needs a restart to read it.',
   },
+  https: {
+    means: `With a [host name](../operation/network.md#add-https), Mailscout cannot get its certificate or
+      open port 443. Or a renewal has failed for a tenth of the time that it has: 3 of the last 30 days, for a
+      certificate of 90.`,
+    todo: `Follow the fault's [remedy](../operation/network.md#if-there-is-no-certificate). Then run
+      \`sudo mailscout sign-in\` to try again.`,
+  },
   key_lost: {
     means: `A coordinator's \`root.pem\` or \`coordinator.pem\`
       [was missing](../operation/troubleshooting.md#a-file-or-folder-is-missing), and it made a new key.`,
