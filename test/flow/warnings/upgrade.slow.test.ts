@@ -9,7 +9,7 @@ import { endProblem, holdProblem, problemNames } from '../../support/warnings/pr
 import { WarningStory } from '../../support/warnings/story.ts'
 
 const releasedProblems = problemNames.filter(
-  (name) => name !== 'signing_certificate' && name !== 'account_certificate',
+  (name) => !['signing_certificate', 'account_certificate', 'https'].includes(name),
 )
 
 /** `changes`: SQL that runs before the upgrade. */

@@ -226,6 +226,15 @@ const samples: Record<WarningKind, object[]> = {
       },
     ],
   }),
+  https: found('https', {
+    https: {
+      name: 'mailscout.hoster.example',
+      certificate: { from_ms: now_ms - 64 * dayMs, until_ms: now_ms + 26 * dayMs },
+      is_listening: true,
+      problem: { code: 'port_closed', detail: 'Timeout during connect', foreign: [], own: [] },
+      next_ms: null,
+    },
+  }),
   key_lost: found('key_lost', { lost_key: { name: 'coordinator.pem', folder: '/data/keys', advice: '' } }),
   report_mailbox: found(
     'report_mailbox',

@@ -38,6 +38,14 @@ const accountsExpiring =
     return setHealth('eu', { certificates: [seen] })(story)
   }
 
+const ownHttps = (problem: object | null) => ({
+  name: 'scout.example',
+  certificate: { from_ms: storyStartMs - 64 * dayMs, until_ms: storyStartMs + 26 * dayMs },
+  is_listening: true,
+  problem,
+  next_ms: null,
+})
+
 const selfChecks =
   (outcome: string): Change =>
   async ({ admin }) => {
@@ -160,6 +168,10 @@ export const problems = {
     },
   },
   account_certificate: { begin: accountsExpiring(2), end: accountsExpiring(89) },
+  https: {
+    begin: ({ setup }) => Object.assign(setup, { https: ownHttps({ code: 'no_record', detail: '' }) }),
+    end: ({ setup }) => Object.assign(setup, { https: ownHttps(null) }),
+  },
   report_mailbox: {
     begin: ({ admin }) => admin`
       insert into report_mailbox (account, problem, failing_since)

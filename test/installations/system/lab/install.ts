@@ -21,6 +21,7 @@ const ofTheLab: readonly Wanted[] = [
   ['dovecot-pop3d', '/usr/lib/dovecot/pop3'],
   ['pgbouncer', '/usr/sbin/pgbouncer'],
   ['nginx', '/usr/sbin/nginx'],
+  ['pebble', '/usr/bin/pebble'],
   ['fail2ban', '/usr/bin/fail2ban-regex'],
   ['postgresql', '/usr/lib/postgresql/*/bin/initdb'],
 ]
