@@ -13,7 +13,7 @@ export type HttpsSettings = {
 
 export const acmeUrlDefault = 'https://acme-v02.api.letsencrypt.org/directory'
 
-/** `publicUrl`: the variable's. It may add a port to the name, for a router that forwards another than 443. */
+/** `publicUrl`: the variable's. It may add a port to the name, if a router forwards another one. */
 export function readHttpsSettings(
   settings: SettingsReader,
   { port, publicUrl }: { port: number; publicUrl: string | null },

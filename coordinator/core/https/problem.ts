@@ -1,4 +1,4 @@
-/** Why there is no certificate. It follows from the type of the ACME problem and from what we see ourselves. */
+/** Why there is no certificate. It follows from the ACME problem's type and from what we see ourselves. */
 import { scopeOf } from '../../../common/smtp/address-policy.ts'
 
 /** `detail` holds another program's words. */

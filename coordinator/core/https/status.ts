@@ -22,7 +22,8 @@ type Words = { cause: string; brief: string; remedy: string }
 export function problemWords(name: string, problem: HttpsProblem): Words {
   const same = (brief: string, remedy: string) => ({ cause: brief, brief, remedy })
   const pointIt = (own: string[]) =>
-    `Point the A and AAAA records of ${name} only at this host${own.length > 0 ? ` (${own.join(', ')})` : ''}.`
+    `Point the A and AAAA records of ${name} only at this host` +
+    (own.length > 0 ? ` (${own.join(', ')}).` : '.')
   switch (problem.code) {
     case 'port_taken':
       return same(
@@ -44,9 +45,11 @@ export function problemWords(name: string, problem: HttpsProblem): Words {
       }
     case 'wrong_record':
       return {
-        cause: `The DNS record of ${name} leads to ${problem.foreign.join(', ')}, where this host does not answer`,
+        cause:
+          `The DNS record of ${name} leads to ${problem.foreign.join(', ')}, ` +
+          'where this host does not answer',
         brief: 'The DNS record is wrong',
-        remedy: `${pointIt(problem.own)} If that address is forwarded to this host, check that port 80 is too.`,
+        remedy: `${pointIt(problem.own)} If that address is your router's, forward port 80.`,
       }
     case 'other_server':
       return {
@@ -59,7 +62,8 @@ export function problemWords(name: string, problem: HttpsProblem): Words {
         cause: `The certificate authority cannot connect to port 80 of ${name}`,
         brief: 'Port 80 is closed',
         remedy:
-          'Open ports 80 and 443 in the firewalls of this host and of its provider, or forward them on your router.' +
+          'Open ports 80 and 443 in the firewalls of this host and of its provider, ' +
+          'or forward them on your router.' +
           (problem.foreign.length > 0
             ? ` Also check that ${problem.foreign.join(', ')} from DNS is this host's public address.`
             : ''),
@@ -72,7 +76,8 @@ export function problemWords(name: string, problem: HttpsProblem): Words {
     case 'caa':
       return same(
         'A CAA record forbids this certificate authority',
-        `Allow it in the CAA records of ${name} or its parent domains. For Let's Encrypt: 0 issue "letsencrypt.org".`,
+        `Allow it in the CAA records of ${name} or its parent domains. ` +
+          `For Let's Encrypt: 0 issue "letsencrypt.org".`,
       )
     case 'rate_limited':
       return same(
@@ -87,7 +92,8 @@ export function problemWords(name: string, problem: HttpsProblem): Words {
     case 'unreachable':
       return same(
         'The certificate authority does not answer properly',
-        'Check that this host can make HTTPS requests, and HTTPS_PROXY and MAILSCOUT_ACME_URL if they are set.',
+        'Check that this host can make HTTPS requests, ' +
+          'and HTTPS_PROXY and MAILSCOUT_ACME_URL if they are set.',
       )
     case 'storage':
       return same(

@@ -99,6 +99,7 @@ export class OwnHttps {
       await this.#review(ports).catch((error: unknown) =>
         this.#show(ports, { problem: { code: 'storage', detail: plainMessage(error) }, next_ms: null }),
       )
+      if (this.#stopping.signal.aborted) return
       this.#outcome.resolve(this.status)
       const { name, problem } = this.status
       if (problem !== null && problem.code !== logged)
@@ -116,6 +117,7 @@ export class OwnHttps {
     let history = this.#history ?? (await this.#load(ports))
     const isDue = () => this.#nextMs(history, null) <= runtime.wallMs()
     const resolved = history.failure !== null || isDue() ? await this.#resolve() : null
+    if (this.#stopping.signal.aborted) return
     if (history.failure !== null && resolved !== null && !isDeepStrictEqual(resolved, history.resolved))
       this.#isAsked = true
     if (ports.isOpen.http && this.#nextMs(history, resolved) <= runtime.wallMs()) {

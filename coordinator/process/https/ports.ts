@@ -1,4 +1,4 @@
-/** Port 80, for challenges and redirects, and port 443, whose connections the coordinator's server answers. */
+/** Port 80, for challenges and redirects, and port 443, whose connections go to the API's server. */
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Server } from 'node:net'
@@ -69,7 +69,7 @@ export class HttpsPorts {
   }
 }
 
-/** Without a host, Node listens on all addresses of IPv6 and IPv4, or of IPv4 alone where there is no IPv6. */
+/** Without a host, Node listens on all addresses, also where there is no IPv6. */
 async function listen(server: Server, port: number): Promise<HttpsProblem | null> {
   if (server.listening) return null
   try {

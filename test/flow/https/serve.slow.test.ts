@@ -37,7 +37,6 @@ test.skipIf(!hasPebble)('a closed port is named, and once it is open the link ha
 
   await pebble.openFirewall()
   const printed = await served.command('sign-in')
-  console.log(printed)
   expect(printed).toContain(`https://${name}/#link=`)
   expect(printed).not.toContain('ssh')
   await vi.waitUntil(async () => (await readiness()).status === 'ok', { timeout: patienceMs })

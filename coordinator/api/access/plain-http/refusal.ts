@@ -18,7 +18,7 @@ export const refusalHeaders = {
 
 export const refusalText = ({ peer, tunnel }: Refusal): string =>
   `Mailscout refuses plain HTTP from the public address ${peer}, because keys and passwords would cross ` +
-  `the internet unencrypted. Use HTTPS, which MAILSCOUT_HOST_NAME sets up, or run "${tunnel.command}" and use ` +
+  `the internet unencrypted. Add HTTPS with MAILSCOUT_HOST_NAME, or run "${tunnel.command}" and use ` +
   `${tunnel.url}. If that address is your HTTPS proxy, add it to MAILSCOUT_TRUSTED_PROXIES. To accept the ` +
   `risk, set MAILSCOUT_ALLOW_HTTP_FROM=${peer}. Replace any key that you have sent unencrypted`
 

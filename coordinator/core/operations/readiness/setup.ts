@@ -75,7 +75,9 @@ function ownHttps(url: string, https: HttpsStatus, nowMs: number): ReadinessItem
   if (works && problem === null)
     return item('public_url', 'ok', `The public URL is ${url}. ${finding} Mailscout renews it by itself.`)
   return item('public_url', 'warning', finding, {
-    consequence: `${works ? 'Once it has expired, links' : 'Links'} in alerts do not work, and probes cannot connect to ${url}.`,
+    consequence:
+      `${works ? 'Once it has expired, links' : 'Links'} in alerts do not work, ` +
+      `and probes cannot connect to ${url}.`,
     steps: [
       ...(problem ? [step(problemWords(name, problem).remedy)] : []),
       step(nextAttemptText(https, nowMs)),

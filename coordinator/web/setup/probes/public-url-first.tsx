@@ -34,7 +34,7 @@ export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
   return (
     <Question
       title="Where can the probe reach Mailscout?"
-      about={`Other hosts cannot reach ${publicUrl}. Set MAILSCOUT_HOST_NAME for HTTPS, or enter your proxy’s address.`}
+      about={`Other hosts cannot reach ${publicUrl}. Set MAILSCOUT_HOST_NAME, or enter your proxy’s URL.`}
     >
       <Form
         request="PATCH /settings"
