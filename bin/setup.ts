@@ -4,6 +4,7 @@ import { terminalLogger } from '../common/terminal-log.ts'
 import { runProcess } from '../coordinator/commands/lifecycle.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { findTrials } from './setup/find-trials.ts'
+import { refuseStrandingProbes } from './setup/new-name.ts'
 import { readRequest } from './setup/request.ts'
 import { requireService, saveSettings, stopService, untilReady } from './setup/service.ts'
 import { takeOver } from './setup/take-over.ts'
@@ -16,6 +17,7 @@ await runProcess({ isCommand: true }, async (prepare) => {
   const config = readCoordinatorConfig({ ...service.settings, ...settings })
   const { trial, notes } = findTrials(from, config.dataDir)
   const options = await prepare(config, terminalLogger('', 'error'))
+  await refuseStrandingProbes(options, service.settings.MAILSCOUT_HOST_NAME)
   saveSettings(settings)
   const startService = stopService()
   for (const note of [...notes, ...(await takeOver(options, trial))]) options.write(`\nNote: ${note}\n\n`)
@@ -27,5 +29,7 @@ await runProcess({ isCommand: true }, async (prepare) => {
     env: { ...process.env, DATA_DIR: config.dataDir },
   })
   if (status !== 0) process.exit(1)
+  // Neither the authority nor this host can see that.
+  if (config.https) options.write('If a link with HTTPS does not open, allow port 443 in your firewalls.\n')
   return undefined
 })

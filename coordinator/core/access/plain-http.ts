@@ -37,4 +37,4 @@ export function tunnelTo(host: string, port: number): Tunnel {
   return { command: `ssh -L ${forward} USER@HOST`, url: `http://localhost:${near}` }
 }
 
-export const hostNameSetting = 'MAILSCOUT_HOST_NAME=mailscout.example'
+export const setupCommand = 'sudo mailscout setup mailscout.example'

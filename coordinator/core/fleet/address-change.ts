@@ -82,3 +82,16 @@ export function reporterCommand(reportsUrl: string): string {
   const escaped = reportsUrl.replaceAll("'", '%27').replaceAll(/[\\&|]/g, '\\$&')
   return `sed -i ${shellWord(`s|^url=.*|url='${escaped}'|`)} /etc/mailscout/reporter.conf`
 }
+
+/** Those that would find no coordinator if the name `from` gave way to `to` now. */
+export function strandedProbes(
+  probes: readonly MovingProbe[],
+  { from, to }: { from: string; to: string },
+  change: AddressChange | null,
+): MovingProbe[] {
+  const announced = change !== null && new URL(change.to).hostname === to ? change.id : null
+  return probes.filter(
+    ({ link_host, address }) =>
+      link_host?.replace(/\.?(:\d+)?$/, '') === from && (announced === null || address?.id !== announced),
+  )
+}

@@ -7,6 +7,7 @@ import {
   type MovingProbe,
   probeStateOf,
   reporterCommand,
+  strandedProbes,
 } from '../../../coordinator/core/fleet/address-change.ts'
 
 const change: AddressChange = {
@@ -68,4 +69,17 @@ test("the command for reporters changes only the URL in a reporter's settings", 
   expect(execFileSync('sh', ['-c', command], { input, encoding: 'utf8' })).toBe(
     "url='https://new.example/a&b%27c/v1/server-reports'\ntoken='secret'\n",
   )
+})
+
+test.each<[string, string | null, AddressChange | null, boolean]>([
+  ['old.example', null, null, true],
+  ['old.example:443', null, change, true],
+  ['old.example', 'now', { ...change, to: 'https://third.example' }, true],
+  ['old.example', 'earlier', change, true],
+  ['old.example', 'now', change, false],
+  ['192.0.2.1:8080', null, null, false],
+])('a probe at %s that has heard %s of %o is cut off by a new name: %s', (link_host, id, announced, is) => {
+  const address = id === null ? null : ({ id, state: 'leaving' } as MovingProbe['address'])
+  const probes = [{ id: 'eu', name: 'eu', connected: true, link_host, address }]
+  expect(strandedProbes(probes, { from: 'old.example', to: 'new.example' }, announced).length > 0).toBe(is)
 })

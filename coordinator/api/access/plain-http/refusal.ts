@@ -1,6 +1,6 @@
 /** What a refused peer is told: a page without external resources for a browser, and a text for a program. */
 import { join } from 'node:path'
-import { hostNameSetting, type Tunnel } from '../../../core/access/plain-http.ts'
+import { setupCommand, type Tunnel } from '../../../core/access/plain-http.ts'
 import { html, inlineStyle } from '../../../helpers/html.ts'
 
 type Refusal = { peer: string; tunnel: Tunnel }
@@ -45,9 +45,9 @@ the way. Monitoring and the links in alerts are not affected.</p>
 <p>Then open <code>${tunnel.url}</code>. If you came by a sign-in link or an invitation, put that address in
 front of its <code>/#</code>. This visit has not used it up.</p>
 <h2>For good: HTTPS</h2>
-<p>Point a DNS name at the host, and open ports 80 and 443. Add the name to Mailscout's environment, and
-restart Mailscout. It then gets its own certificate:</p>
-<pre>${hostNameSetting}</pre>
+<p>Point a DNS name at the host, and open ports 80 and 443. With the name, the service gets a certificate:</p>
+<pre>${setupCommand}</pre>
+<p>Without the service, restart Mailscout with the name in <code>MAILSCOUT_HOST_NAME</code>.</p>
 <p><a href="${rootFrom(path)}manual/docs/operation/network.html#add-https">The manual has each step</a>,
 also for a reverse proxy.</p>
 <h2>If ${peer} is your HTTPS proxy</h2>

@@ -1,6 +1,6 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
-import { exposureOf, hostNameSetting, isLocal } from '../../access/plain-http.ts'
+import { exposureOf, isLocal, setupCommand } from '../../access/plain-http.ts'
 import {
   findingText,
   type HttpsStatus,
@@ -59,11 +59,11 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
 
 const addingHttps = [
   step(
-    'Point a DNS name at this host, open ports 80 and 443, and restart Mailscout with the name in its ' +
-      'environment. It then gets its own certificate:',
-    'Setting',
-    hostNameSetting,
+    'Point a DNS name at this host, and open ports 80 and 443. With the name, the service gets a certificate:',
+    'Command',
+    setupCommand,
   ),
+  step('Without the service, restart Mailscout with MAILSCOUT_HOST_NAME in its environment.'),
   step('If you use a reverse proxy instead, set its address as the public URL under Settings.'),
 ]
 
