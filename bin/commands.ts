@@ -145,6 +145,11 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     summary: "moves a stopped coordinator's embedded database to another PostgreSQL version",
     ...ofCoordinator,
   },
+  'cancel-dead-host-alert': {
+    summary: 'cancels the push message that would report a stopped Mailscout',
+    help: databaseUrl,
+    ...ofCoordinator,
+  },
   'rotate-secrets': {
     summary: 're-encrypts monitor passwords with the newest key',
     help: databaseUrl,

@@ -13,7 +13,7 @@ export const groups = [
   },
   {
     title: 'Run it',
-    names: ['serve', 'sign-in', 'coordinator', 'probe', 'responder', 'doctor'],
+    names: ['serve', 'sign-in', 'coordinator', 'probe', 'responder', 'doctor', 'cancel-dead-host-alert'],
     example: 'serve',
   },
   {

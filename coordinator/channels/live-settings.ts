@@ -42,6 +42,7 @@ export type LiveSettings = Outlets & {
   readonly publicUrl: string | null
   readonly addressChange: AddressChange | null
   readonly heartbeat: Heartbeat | null
+  readonly declinesDeadHostAlert: boolean
   /** Undefined without OAuth. Everything that uses one account shares its tokens. */
   tokensOf(account: AccountSecret | null): AccessTokens | undefined
   /** Calls `listener` after each change. Returns a function that unsubscribes. */

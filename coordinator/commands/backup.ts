@@ -9,6 +9,7 @@ import { uuidv7 } from '../../common/runtime.ts'
 import { writePrivateFile } from '../../common/wire/keys.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import type { CoordinatorConfig } from '../config.ts'
+import { mayBeHeld } from '../core/operations/dead-host.ts'
 import { type Backup, readBackup, writeBackup } from '../process/backup/file.ts'
 import { type ShowProgress, withProgress } from '../process/backup/progress.ts'
 import { refuseEmptyDatabase, refuseMissingEmbedded } from '../process/database-in-use.ts'
@@ -19,6 +20,7 @@ import { prepareRoles } from '../store/db/roles.ts'
 import { type Change, changeVersion, replaceUnreadable } from '../store/embedded/change-version.ts'
 import { runningConnection, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { noteMove } from '../store/embedded/moved.ts'
+import { forgetDeadHostAlerts, listIfMigrated } from '../store/operations/dead-host.ts'
 import { logRestore } from '../store/operations/restores.ts'
 
 export type BackupOptions = Pick<CoordinatorOptions, 'logger' | 'runtime' | 'write'> & {
@@ -49,8 +51,13 @@ export async function backUp(options: BackupOptions, path: string): Promise<void
 export async function restore(options: BackupOptions, path: string): Promise<void> {
   const backup = await read(options, path)
   let wasRunning = true
+  let wasScheduled = false
   const announce = async (sql: Sql) => {
     wasRunning = (await logRestore(sql, uuidv7(options.runtime), backup.made_at)).was_running
+    // With the same sequence ID, a test copy would postpone the alert of the real installation.
+    const alerts = await listIfMigrated(sql)
+    wasScheduled = alerts.some((alert) => mayBeHeld(alert, Date.parse(backup.made_at)))
+    await forgetDeadHostAlerts(sql, alerts)
   }
   const fill: Work = (address) => load(options, backup, address, announce)
   const change =
@@ -64,6 +71,11 @@ export async function restore(options: BackupOptions, path: string): Promise<voi
       'sessions, probes and status page links that were revoked after this backup was made work again, and ' +
       'deleted customers are back. The dashboard has a checklist.\n',
   )
+  if (wasScheduled)
+    options.write(
+      'This installation schedules a dead-host alert of its own. That of the original may still arrive, up ' +
+        'to an hour after the original has stopped.\n',
+    )
 }
 
 const read = async (options: BackupOptions, path: string): Promise<Backup> =>

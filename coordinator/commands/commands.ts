@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import { backUp, move, restore, upgradeDatabase } from './backup.ts'
+import { cancelDeadHostAlert } from './cancel-dead-host-alert.ts'
 import { runRootKeyReplacement } from './replace-root-key.ts'
 import { runRotation } from './rotate-secrets.ts'
 import { printSignInLink } from './sign-in.ts'
@@ -22,9 +23,10 @@ export function readCommand(args: readonly string[]): Command | undefined {
   if (name === 'rotate-secrets' && args.length === 1) return runRotation
   if (name === 'replace-root-key' && args.length === 1) return runRootKeyReplacement
   if (name === 'sign-in' && args.length === 1) return printSignInLink
+  if (name === 'cancel-dead-host-alert' && args.length === 1) return cancelDeadHostAlert
   throw new MailscoutError(
     'CONFIG_INVALID',
     `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE, move, ` +
-      'replace-root-key or upgrade-database [VERSION]',
+      'replace-root-key, cancel-dead-host-alert or upgrade-database [VERSION]',
   )
 }

@@ -14,6 +14,7 @@ import { rotateWeeks } from '../flow/history/history.ts'
 import { compareRefusals } from '../flow/monitors/forwards/refusals.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
+import { type DeadHostOptions, deadHostJob } from '../flow/operations/dead-host.ts'
 import { retryReadiness } from '../flow/operations/readiness.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
@@ -24,10 +25,11 @@ import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 import { forgetFormerDestinations } from '../store/notifications/former-destinations.ts'
 
-export type JobContext = WorkContext & SafetyNetContext & { retentionDays: number | null }
+export type JobContext = WorkContext &
+  SafetyNetContext & { retentionDays: number | null; deadHost?: DeadHostOptions }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
-  const { database, logger, retentionDays } = context
+  const { database, logger, retentionDays, deadHost } = context
   const review = (name: string, run: Job['run']): Job => ({ name, everyMs: 10 * secondMs, run })
   const expiredRows = features.flatMap((feature) => feature.expiredRows ?? [])
   return [
@@ -68,6 +70,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       everyMs: hourMs,
       run: async () => logger.debug({ removed: await tidyUp(database.system, expiredRows) }, 'tidied up'),
     },
+    ...(deadHost && !context.setup.isDemo ? [deadHostJob({ ...context, ...deadHost })] : []),
     ...features.flatMap(({ jobs = [] }) => jobs.map((declare) => declare(context))),
   ]
 }

@@ -123,6 +123,10 @@ export class InstallationSettings implements LiveSettings {
     return url === null ? null : { url, isGuarded: this.environment.heartbeat_url === null }
   }
 
+  get declinesDeadHostAlert(): boolean {
+    return this.#stored.dead_host_alert_declined
+  }
+
   get mailAccount(): MailAccount | null {
     return this.#stored.mail_account
   }

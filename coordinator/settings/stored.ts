@@ -47,6 +47,7 @@ export type StoredSettings = {
   /** `mailbox` identifies the one that was tested, which may have been replaced since. */
   plus_address_test: { mailbox: string; test: PlusAddressTest } | null
   heartbeat_url: string | null
+  dead_host_alert_declined: boolean
   smtp_refresh_token: RotatedToken | null
   mail_account_refresh_token: RotatedToken | null
   report_mailbox_refresh_token: RotatedToken | null
@@ -75,6 +76,7 @@ export const noSettings: StoredSettings = {
   forward_mailbox: null,
   plus_address_test: null,
   heartbeat_url: null,
+  dead_host_alert_declined: false,
   smtp_refresh_token: null,
   mail_account_refresh_token: null,
   report_mailbox_refresh_token: null,

@@ -341,6 +341,24 @@ alter table customers enable row level security, force row level security;
 create policy customer on customers using (customer_matches(id)) with check (customer_matches(id));
 grant select, insert, update, delete on customers to mailscout_app;
 
+create table dead_host_alerts (
+  customer_id uuid not null,
+  id uuid not null,
+  address text not null,
+  due_at timestamptz,
+  held_until timestamptz,
+  next_at timestamptz not null default now(),
+  claimed_until timestamptz,
+  failures int not null default 0,
+  problem text,
+  primary key (customer_id, id),
+  foreign key (customer_id, id) references secrets(customer_id, id) on delete cascade
+);
+alter table dead_host_alerts enable row level security, force row level security;
+create policy customer on dead_host_alerts using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on dead_host_alerts to mailscout_app;
+
 create table destination_states (
   customer_id uuid references customers(id),
   address text not null,
@@ -1372,6 +1390,12 @@ alter table phone_links enable row level security, force row level security;
 create policy customer on phone_links using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, delete on phone_links to mailscout_app;
+
+create table presence (
+  id boolean default true primary key check (id),
+  seen_at timestamptz
+);
+grant select, update on presence to mailscout_app;
 
 create table probe_certificates (
   probe_id uuid not null references probes(id),

@@ -212,6 +212,17 @@ export type Tables = {
     report_tag: string
     forward_tag: string
   }
+  dead_host_alerts: {
+    customer_id: string
+    id: string
+    address: string
+    due_at: number | null
+    held_until: number | null
+    next_at: number
+    claimed_until: number | null
+    failures: number
+    problem: string | null
+  }
   destination_states: {
     customer_id: string | null
     address: string
@@ -835,6 +846,10 @@ export type Tables = {
     customer_id: string | null
     page_id: string
     created_at: number
+  }
+  presence: {
+    id: boolean
+    seen_at: number | null
   }
   probe_certificates: {
     probe_id: string

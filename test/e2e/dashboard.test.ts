@@ -323,6 +323,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { contact_id } = (await api.admin`select contact_id from contact_methods`)[0] ?? {}
     const { id } = await scene.send('POST', '/sms-tests', { contact_id, address: '+61491570156' })
     await scene.send('POST', `/sms-tests/${id}/answer`, { arrived: true })
+    await scene.send('PATCH', '/settings', { dead_host_alert_declined: true })
     await page.reload()
     await see(/^Ready/)
     await scene.fail(own.imap)

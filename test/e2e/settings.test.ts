@@ -108,6 +108,17 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await page.waitForURL((url) => !url.hash.includes('new'))
   })
 
+  test('declines the dead-host alert, and takes that back', async () => {
+    for (const dead_host_alert_declined of [true, false]) {
+      await edit('Alerts about Mailscout')
+      await page.getByText('Do without the dead-host alert').click()
+      if (dead_host_alert_declined) await look('dead-host')
+      await button('Save').click()
+      if (dead_host_alert_declined) await button('Save anyway').click()
+      await expect.poll(() => get('/settings')).toMatchObject({ dead_host_alert_declined })
+    }
+  })
+
   test('sets a heartbeat, which starts without a restart', async () => {
     const service = createServer((_request, response) => response.end())
     await once(service.listen(0, '127.0.0.1'), 'listening')

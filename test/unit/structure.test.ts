@@ -322,6 +322,8 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
     // A test message is about no problem.
     'coordinator/flow/notifications/monthly-tests.ts',
     'coordinator/flow/notifications/write-notifications.ts',
+    // It is over when it is told.
+    'coordinator/flow/operations/absence.ts',
     'coordinator/flow/warnings/send.ts',
     'coordinator/flow/warnings/summaries.ts',
     'coordinator/store/notifications/outbox.ts',

@@ -44,6 +44,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const shown = {
       public_url: environment.public_url ?? stored.public_url,
       heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
+      dead_host_alert_declined: stored.dead_host_alert_declined,
       monitored_networks: stored.monitored_networks ?? [],
       destination_networks: environment.destination_networks ?? stored.destination_networks,
       return_domains: environment.return_domains ?? stored.return_domains,

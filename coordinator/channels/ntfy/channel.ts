@@ -8,6 +8,7 @@ import { matching, readUrl } from '../fields.ts'
 import { post, postJson } from '../http/post.ts'
 import { parsed } from '../http/verdict.ts'
 import { publicationOf } from './render.ts'
+import { topicOf } from './topic.ts'
 
 const Published = Type.Object({ id: Type.String() })
 const Refusal = Type.Object({ error: Type.String(), code: Type.Optional(Type.Number()) })
@@ -53,11 +54,8 @@ export const ntfy: Channel = {
       read: matching(/^[!-~]{1,500}$/, 'ASCII without spaces'),
     },
   },
-  async send({ address, token }, outgoing, way) {
-    const root = new URL(address)
-    const topic = root.pathname.slice(root.pathname.lastIndexOf('/') + 1)
-    root.pathname = root.pathname.slice(0, -topic.length)
-    const login = token === undefined ? {} : { authorization: `Bearer ${token}` }
+  async send(destination, outgoing, way) {
+    const { root, topic, login } = topicOf(destination)
     const sent = await post('ntfy', postJson(root, publicationOf(topic, outgoing), login), way, (answer) => {
       const refusal = parsed(Refusal, answer)
       if (refusal !== undefined)
@@ -69,7 +67,8 @@ export const ntfy: Channel = {
         : { providerId, said: `200 published as ${providerId}` }
     })
     // Without a login, a server's limits are for our IP address, and so all customers share them.
-    if (token === undefined && root.username + root.password === '') return { ...sent, carrier: keyOf(root) }
+    if (destination.token === undefined && root.username + root.password === '')
+      return { ...sent, carrier: keyOf(root) }
     return isAccountCause(sent.cause) ? { ...sent, cause: undefined } : sent
   },
 }

@@ -4,7 +4,7 @@ import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 
 /** Priority 5 can override Do Not Disturb. Tags are shown as emoji. */
-const styles: Record<Level, { priority: number; tags: string[] }> = {
+export const styles: Record<Level, { priority: number; tags: string[] }> = {
   alert: { priority: 5, tags: ['rotating_light'] },
   warning: { priority: 3, tags: ['warning'] },
   recovery: { priority: 3, tags: ['white_check_mark'] },

@@ -51,5 +51,7 @@ export function eventsOf(outgoing: OutgoingMessage): [object, object?] {
     client: 'Mailscout',
     links: link === null ? [] : [{ href: link, text: 'Acknowledge in Mailscout' }],
   }
-  return ['past', 'fleet_over', 'test'].includes(alert.type) ? [trigger, event('resolve')] : [trigger]
+  return ['past', 'absence', 'fleet_over', 'test'].includes(alert.type)
+    ? [trigger, event('resolve')]
+    : [trigger]
 }

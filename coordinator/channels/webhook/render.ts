@@ -37,6 +37,7 @@ export const eventTypes = {
   sms_exceeded: 'installation.sms_limit',
   self_down: 'installation.down',
   self_up: 'installation.up',
+  absence: 'installation.was_down',
   // Never sent to a webhook.
   summary: 'incident.summary',
   text: 'incident.summary',

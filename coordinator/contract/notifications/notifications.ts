@@ -30,7 +30,8 @@ export const Notification = Type.Object({
       '`past`: an outage that was already over when it ' +
       'was detected, or whose alert may not have arrived. For the operator only: `fleet` and `fleet_over` ' +
       '(mass outage, and its end during the hold), `blind` and `blind_resolved` ' +
-      '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance)',
+      '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance), ' +
+      '`absence` (Mailscout did not run)',
     'down',
   ),
   ending: field(

@@ -100,6 +100,12 @@ const settings = {
         'sending the mask back keeps it',
     },
   ),
+  dead_host_alert_declined: field(
+    Truth,
+    'Whether the operator does without the dead-host alert. None is then scheduled at an ntfy server, and ' +
+      'readiness does not ask for a heartbeat URL. Default: false',
+    false,
+  ),
   monitored_networks: networks(
     'The private networks in which the built-in probe may test mail servers. Alerts cannot be sent there',
   ),

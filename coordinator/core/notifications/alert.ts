@@ -7,6 +7,7 @@ import type { Delay } from '../incidents/delay.ts'
 import type { ShownDiagnosis } from '../incidents/shown-diagnosis.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
+import type { Absence } from '../operations/absence.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
 import type { SmsOverage } from '../warnings/evidence.ts'
 import type { DestinationFacts } from '../warnings/kinds/destination/failing.ts'
@@ -206,6 +207,9 @@ export type SelfAlert =
   | { type: 'self_down'; host: string; problem: Problem; since_ms: number }
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
+/** For the operator: no coordinator ran. `untested`: how many of the active `monitors` no probe tested. */
+export type AbsenceAlert = Absence & { type: 'absence'; monitors: number; untested: number }
+
 /** A step of a drill. `name` is that of its monitor or policy. */
 export type DrillAlert = { type: 'drill'; name: string; code: string } & Unacknowledged
 
@@ -236,6 +240,7 @@ export type Alert = Zoned &
     | StandaloneAlert
     | InstallationAlert
     | SelfAlert
+    | AbsenceAlert
     | DrillAlert
     | ReplyAnswerAlert
     | { type: 'test'; is_monthly?: true }
@@ -257,6 +262,7 @@ export type NotificationKind =
   | 'fleet_over'
   | 'blind'
   | 'blind_resolved'
+  | 'absence'
   | 'test'
   | 'drill'
   | 'reply_answer'

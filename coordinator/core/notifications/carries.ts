@@ -21,6 +21,7 @@ const neverACall: readonly Alert['type'][] = [
 const lastResortCalls: readonly Alert['type'][] = [
   'not_watched',
   'past',
+  'absence',
   'sms_exceeded',
   'probe_rejected',
   'probe_listed',

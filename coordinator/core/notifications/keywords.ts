@@ -35,6 +35,7 @@ export const keywords = [
   'MAILSCOUT FAULT OVER',
   'MAILSCOUT DOWN',
   'MAILSCOUT UP',
+  'MAILSCOUT WAS DOWN',
   'PROBE REJECTED',
   'PROBE LISTED',
   'RELAY CAP',

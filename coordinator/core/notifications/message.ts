@@ -8,6 +8,7 @@ import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { ownKindOf } from '../warnings/kinds.ts'
 import { andMore, summaryList } from '../warnings/summary.ts'
+import { absenceDuration, missedText } from './absence-text.ts'
 import {
   type Alert,
   closings,
@@ -159,6 +160,17 @@ function keywordDraft(alert: Exclude<Alert, { type: 'reply_answer' | 'text' }>):
         'recovery',
         `MAILSCOUT UP: ${alert.host}`,
         { status: 'It can send alerts again.', duration: formatDuration(alert.until_ms - alert.since_ms) },
+      ]
+    case 'absence':
+      return [
+        'warning',
+        'MAILSCOUT WAS DOWN',
+        {
+          status: `It could send no alerts for ${absenceDuration(alert)}, and works again.`,
+          cause: alert.is_clock_jump ? 'Its host was suspended, or only its clock was set forward.' : null,
+          ...since(alert),
+          monitors: missedText(alert),
+        },
       ]
     case 'drill':
       return [

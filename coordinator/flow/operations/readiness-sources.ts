@@ -26,6 +26,7 @@ import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
 import { countedDomains, listOperatorTests, readOperatorAnswers } from '../../store/notifications/sms-way.ts'
+import { listDeadHostAlerts } from '../../store/operations/dead-host.ts'
 import {
   listOtherMethods,
   listPhones,
@@ -42,6 +43,7 @@ import { nameOutdatedResponders } from '../../store/operations/root-keys.ts'
 import { readQuorumFacts } from '../fleet/quorum-loss.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
 import type { InstallationFacts, SourceContext } from '../warnings/installation-sources.ts'
+import { deadHostDestinations } from './dead-host.ts'
 import { builtResponderPath, readResponderChecksums } from './downloads.ts'
 import type { Sources } from './sources.ts'
 
@@ -57,6 +59,7 @@ const grouped = {
     'public_url',
     'isDemo',
     'has_heartbeat',
+    'declines_dead_host_alert',
     'unread',
     'gateways',
     'root_key',
@@ -96,6 +99,16 @@ export const readinessSources: Sources<Context, Read> = {
     async read({ sql, settings }) {
       const phone = operatorPhoneOf(settings)
       return phone === null ? null : ((await readOperatorAnswers(sql, [phone])).get(phone) ?? null)
+    },
+  },
+  dead_host_alerts: {
+    what: 'the dead-host alert',
+    async read({ sql, settings }) {
+      const rows = await listDeadHostAlerts(sql)
+      return (await deadHostDestinations(sql, settings)).map(({ address }) => {
+        const { due_at = null, problem = null } = rows.findLast((row) => row.address === address) ?? {}
+        return { address, due_at, problem }
+      })
     },
   },
   watched_domains: { what: 'the monitored domains', read: ({ sql }) => countedDomains(sql) },
@@ -142,6 +155,7 @@ function setupFactsOf({ settings, setup, rootKey }: Context): Groups['setup'] {
     public_url: setup.publicUrl,
     isDemo: setup.isDemo,
     has_heartbeat: settings.heartbeat !== null,
+    declines_dead_host_alert: settings.declinesDeadHostAlert,
     unread: setup.unread,
     gateways: settings.gateways,
     root_key: rootKey,

@@ -104,7 +104,10 @@ export async function changeSettings(
     changed.return_domains?.filter((one) => !before.return_domains.includes(one)) ?? [],
   )
   await announce(tx.sql, 'settings')
-  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
+  const { dead_host_alert_declined = before.dead_host_alert_declined } = changed
+  const choice = dead_host_alert_declined !== before.dead_host_alert_declined && { dead_host_alert_declined }
+  const detail = { changed: Object.keys(changed), ...choice }
+  await audit(tx, actor, 'settings.change', { id: 'installation' }, detail)
   return { ...before, ...changed }
 }
 
@@ -162,13 +165,14 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
 function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
   const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
   const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
-  const { return_domains: domains, rdap_enabled, sms_answers } = change
+  const { return_domains: domains, rdap_enabled, sms_answers, dead_host_alert_declined } = change
   const reading = { list: 'operator_destinations', country: null, isCustomers: false }
   return {
     ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
     ...(monitored && { monitored_networks: readNetworks('monitored_networks', monitored) }),
     ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
     ...(change.heartbeat_url !== undefined && { heartbeat_url: readHeartbeatUrl(tx, change, before) }),
+    ...(dead_host_alert_declined !== undefined && { dead_host_alert_declined }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
     ...(sms_answers !== undefined && { sms_answers }),
     ...(smtp !== undefined && { smtp: smtp && readSmtp(smtp, before.smtp) }),

@@ -48,6 +48,11 @@ export class SelfAlerts {
     return this.#outage?.alerted ?? false
   }
 
+  /** How long ago the outage began of which the operator has been alerted, or 0. */
+  get alertedForMs(): number {
+    return this.#outage?.alerted ? this.#options.runtime.monotonicMs() - this.#outage.since_ms : 0
+  }
+
   /** Another thread has sent the alert, so the recovery is owed. */
   adopt(since_ms: number): void {
     this.#turn = this.#turn.then(() => {

@@ -5,7 +5,9 @@ import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
 
 export type Watchdog = {
-  alerts: Pick<SelfAlerts, 'isAlerted' | 'adopt'>
+  alerts: Pick<SelfAlerts, 'isAlerted' | 'alertedForMs' | 'adopt'>
+  /** While this is false, the heartbeat URL is not requested and the dead-host alert is not postponed. */
+  canAlert(): boolean
   /** Stops the watchdog before the process exits because of this problem, and sends an alert if due. */
   stopWith(problem: Problem): Promise<void>
   stop: Stop
@@ -22,14 +24,15 @@ export function startWatchdog(
   const { runtime, logger, settings, reach } = options
   const alerts = new SelfAlerts(options)
   const heartbeat = heartbeatTo(settings, runtime, logger)
+  const canAlert = () => findProblem() === null && reach.isAnyReachable(settings.gateways)
   const stopChecking = repeat(options, 'watchdog', checkMs, async () => {
-    const problem = findProblem()
-    if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat()
-    await alerts.observe(problem)
+    if (canAlert()) void heartbeat()
+    await alerts.observe(findProblem())
   })
   let stopping: Promise<void> | undefined
   return {
     alerts,
+    canAlert,
     stop() {
       stopping ??= stopChecking().then(() => alerts.saved())
       return stopping

@@ -152,6 +152,13 @@ export async function timeZoneOf(sql: Sql, id: string): Promise<string> {
   return row?.time_zone ?? 'UTC'
 }
 
+/** Null unless all customers have the same. */
+export async function onlyTimeZone(sql: Sql): Promise<string | null> {
+  const [first, second] = await sql<Pick<Tables['customers'], 'time_zone'>[]>`
+    select distinct time_zone from customers where deleted_at is null limit 2`
+  return second === undefined ? (first?.time_zone ?? null) : null
+}
+
 /** Null unless all customers that have a country have the same. */
 export async function onlyCountry(sql: Sql): Promise<Country | null> {
   const [first, second] = await sql<{ country: Country }[]>`

@@ -70,6 +70,7 @@ export const pageTopics: Readonly<Record<string, string>> = {
   'settings/domain-checks': 'testing/deliverability#blocklists',
   'settings/domain-expiry': 'testing/deliverability#domain-expiry',
   'settings/forward-mailbox': 'testing/forward#the-forward-mailbox',
+  'settings/dead-host': 'operation/monitoring#the-dead-host-alert',
   'settings/heartbeat': 'operation/monitoring#set-up-a-heartbeat',
   'settings/mail-account': 'operation/sending#send-through-a-relay',
   'settings/monitored-networks': 'testing/logins#monitor-private-addresses',

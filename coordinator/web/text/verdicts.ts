@@ -150,6 +150,7 @@ const notificationKinds: Record<NotificationKind, string> = {
   fleet_over: 'Mass outage over',
   blind: 'Monitoring outage',
   blind_resolved: 'Monitoring restored',
+  absence: 'Mailscout was down',
   acknowledged: 'Acknowledgement',
   reminder: 'Reminder',
   warning: 'Warning',

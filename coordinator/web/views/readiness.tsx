@@ -87,7 +87,7 @@ const pages: Record<string, { href: string; text: string }> = {
   destinations: { href: '#/contacts', text: 'Go to contacts' },
   sms_gateways: { href: settingsHref('sms-gateways'), text: 'Go to the SMS gateways in Settings' },
   operator_phone: { href: settingsHref('destinations'), text: 'Go to the alerts about Mailscout' },
-  heartbeat: { href: settingsHref('heartbeat'), text: 'Set the heartbeat URL' },
+  heartbeat: { href: settingsHref('heartbeat'), text: 'Go to the alerts about Mailscout' },
   references: { href: settingsHref('references'), text: 'Go to the reference servers in Settings' },
   sms_per_day: { href: '#/service-levels', text: 'Go to service levels' },
 }

@@ -124,6 +124,12 @@ const steps: Steps<Awaited<ReturnType<typeof startHost>>> = {
     await ann.field('E-mail address').fill(login['E-mail address'])
     await ann.page.locator('[type=password]').first().fill(login.Password)
     await ann.press('Set password')
+    await ann.see('runs on this host, and would fail with it')
+    await look(ann, 'heartbeat')
+    assert.equal(
+      (await site.ntfy.polled(topic, { scheduled: true })).filter((one) => one.sequence_id).length,
+      1,
+    )
     await ann.fill({ 'Heartbeat URL': `${site.receiver.url}/heartbeat` })
     await ann.press('Save heartbeat')
     for (const outcome of ['The test alert arrived', 'Your password is set', 'The heartbeat is set'])

@@ -72,7 +72,7 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const { items } = await get('/readiness')
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
-  expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'heartbeat', 'backups'])
+  expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'backups'])
 })
 
 test('the doctor checks the built-in probe without any settings', async () => {

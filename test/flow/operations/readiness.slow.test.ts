@@ -52,8 +52,10 @@ test('a new installation becomes ready by following its checklist', async () => 
     'references',
     'sms_gateways',
     'operator_phone',
+    'heartbeat',
     'monitors',
   ])
+  await api.operator('PATCH', '/v1/settings', { dead_host_alert_declined: true })
   const probes = [await addProbe(api.admin, 'eu'), await addProbe(api.admin, 'us')]
   expect((await open()).references).toBe(
     'scout@reference.example has not replied to probe-eu and probe-us yet.',

@@ -18,6 +18,8 @@ export const bareFacts: ReadinessFacts = {
   isDemo: false,
   has_one_customer: false,
   has_heartbeat: false,
+  declines_dead_host_alert: false,
+  dead_host_alerts: [],
   built_in: null,
   replica: null,
   backups: null,

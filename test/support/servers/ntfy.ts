@@ -13,12 +13,19 @@ export const ntfyPath: string | undefined = (process.env.PATH ?? '')
 
 export const noNtfy = 'ntfy is not on the PATH (conda-forge has it)'
 
-export type Push = { event: string; title: string; message: string; priority: number; click?: string }
+export type Push = {
+  event: string
+  title: string
+  message: string
+  priority: number
+  click?: string
+  sequence_id?: string
+}
 
-export async function startNtfy(path: string) {
+export async function startNtfy(path: string, options: readonly string[] = []) {
   const address = `127.0.0.1:${await freePort()}`
   // An empty configuration, so that the machine's own cannot forward messages to ntfy.sh.
-  const server = spawn(path, ['serve', '--config', '/dev/null', '--listen-http', address], {
+  const server = spawn(path, ['serve', '--config', '/dev/null', '--listen-http', address, ...options], {
     stdio: ['ignore', 'ignore', 'pipe'],
     env: {},
   })
@@ -33,6 +40,12 @@ export async function startNtfy(path: string) {
   const urlOf = (topic: string) => `http://${address}/${topic}`
   return {
     urlOf,
+    /** The messages that have been delivered, and with `scheduled` also those that wait. */
+    async polled(topic: string, { scheduled = false } = {}): Promise<Push[]> {
+      const text = await (await fetch(`${urlOf(topic)}/json?poll=1&scheduled=${scheduled}`)).text()
+      const pushes = text.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as Push)))
+      return pushes.filter(({ event }) => event === 'message')
+    },
     /** Subscribes as the app does, and returns the first past or future message with a matching title. */
     async pushed(topic: string, title: RegExp): Promise<Push> {
       const { body } = await fetch(`${urlOf(topic)}/json?since=all`, { signal: AbortSignal.timeout(90_000) })

@@ -96,6 +96,14 @@ const gathered = { ...(warningAlert('mail_rejected') as WarningAlert), summary: 
 /** These are in warnings.ts, or are never an SMS. */
 type Elsewhere = KeywordAlert['type'] | 'fault' | 'diagnosis' | 'acknowledged'
 
+const absence = {
+  type: 'absence',
+  since_ms,
+  until_ms: since_ms + 130 * minuteMs,
+  is_clock_jump: false,
+  monitors: 3,
+  untested: 3,
+} as const
 const drill = { type: 'drill', name: 'Mail on call', code: '5M2P' } as const
 const ofDrill = { is_drill: true, code: drill.code, about: { name: drill.name, others: 0 } }
 const other = { code: 'M3PA', name: 'Office IMAP', is_drill: false }
@@ -186,6 +194,13 @@ const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> =
     '': { type: 'self_down', host: 'scout-1', since_ms, problem: { kind: 'unavailable', since_ms } },
   },
   self_up: { '': { type: 'self_up', host: 'scout-1', since_ms, until_ms: now_ms } },
+  absence: {
+    'one host': absence,
+    'remote probes': { ...absence, untested: 0 },
+    both: { ...absence, monitors: 12 },
+    'no monitors': { ...absence, monitors: 0, untested: 0 },
+    suspended: { ...absence, monitors: 12_000, untested: 11_000, is_clock_jump: true },
+  },
   drill: {
     'first step': drill,
     'second step': { ...drill, unacknowledged_ms: minuteMs },

@@ -80,6 +80,7 @@ const facts: Record<Exclude<Alert['type'], 'summary' | 'text' | 'drill' | 'reply
   sms_exceeded: { code, name: 'Acme', service_level: 'standard', sms: 51, sms_per_day: 50 },
   self_down: { host: 'scout1', problem: { kind: 'not_started', since_ms }, since_ms },
   self_up: { host: 'scout1', since_ms, until_ms: later },
+  absence: { since_ms, until_ms: later, is_clock_jump: false, monitors: 3, untested: 3 },
   test: {},
 }
 

@@ -44,9 +44,21 @@ describe('the readiness list', () => {
     expect(evaluateReadiness(readyFacts).status).toBe('ok')
   })
 
-  it('suggests a missing heartbeat, and stays green', () => {
-    const facts = { ...readyFacts, has_heartbeat: false }
-    expect([itemOf(facts, 'heartbeat').suggestion, evaluateReadiness(facts).status]).toEqual([true, 'ok'])
+  const held = { address: 'https://push.example/***', due_at: readyFacts.now_ms + 1, problem: null }
+  it.each<[string, Partial<ReadinessFacts['dead_host_alerts'][number]>[], string]>([
+    ['warning', [], 'Nothing would report a failure of this host.'],
+    ['ok', [{}], 'push.example alerts you within an hour'],
+    ['ok', [{ problem: 'unreachable' }], 'within an hour'],
+    ['ok', [{ address: 'https://old.example/***', problem: 'old_server' }, {}], 'push.example alerts you'],
+    ['warning', [{ due_at: null }], 'has not confirmed'],
+    ['warning', [{ due_at: readyFacts.now_ms, problem: 'unreachable' }], 'cannot be reached'],
+    ['warning', [{ problem: 'old_server' }], 'older than ntfy 2.16'],
+    ['warning', [{ address: 'http://localhost:2586/***' }], 'runs on this host'],
+  ])('is %s without a heartbeat, and with the dead-host alerts %j', (status, alerts, finding) => {
+    const dead_host_alerts = alerts.map((one) => ({ ...held, ...one }))
+    const facts = { ...readyFacts, has_heartbeat: false, dead_host_alerts }
+    expect(evaluateReadiness(facts).status).toBe(status)
+    expect(itemOf(facts, 'heartbeat').finding).toContain(finding)
   })
 
   it('names everything that an empty installation lacks, each with its consequence and what to do', () => {
@@ -54,6 +66,7 @@ describe('the readiness list', () => {
       public_url: 'warning',
       independent_probes: 'failing',
       sms_gateways: 'failing',
+      heartbeat: 'warning',
       operator_phone: 'failing',
       monitors: 'warning',
     })

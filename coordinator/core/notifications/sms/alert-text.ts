@@ -3,6 +3,7 @@
 import { tidy } from '../../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../../warnings/alerts.ts'
 import { andMore } from '../../warnings/summary.ts'
+import { absenceOutline } from '../absence-text.ts'
 import type { Alert, DrillAlert, FaultAlert, UnreachedAlert, WarningAlert } from '../alert.ts'
 import { type Brief, briefly, shortestOf } from '../brief.ts'
 import { type Keyword, warningKeywords } from '../keywords.ts'
@@ -96,6 +97,8 @@ function outlineOf(alert: Alert): SmsOutline {
     case 'self_down':
     case 'self_up':
       return selfOutline(alert)
+    case 'absence':
+      return absenceOutline(alert)
     case 'drill':
       return drillOutline(alert)
     case 'reply_answer':

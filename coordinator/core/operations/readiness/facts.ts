@@ -9,6 +9,7 @@ import type { ResponderChecksums } from '../../monitors/responder-commands.ts'
 import type { ChannelKind } from '../../notifications/channels.ts'
 import type { GatewayName } from '../../notifications/sms/delivery.ts'
 import type { InstallationEvidence } from '../../warnings/evidence.ts'
+import type { DeadHostState } from '../dead-host.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
@@ -17,6 +18,8 @@ export type ReadinessFacts = InstallationEvidence & {
   isDemo: boolean
   has_one_customer: boolean
   has_heartbeat: boolean
+  declines_dead_host_alert: boolean
+  dead_host_alerts: readonly DeadHostFacts[]
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   root_key: string
@@ -75,6 +78,9 @@ export type ReadinessFacts = InstallationEvidence & {
   /** Phones that a monitor's policy alerts, but at which no SMS is known to have arrived. */
   untested: Some<UntestedPhone>
 }
+
+/** Of a destination that is to have a dead-host alert. `address` is its mask. */
+export type DeadHostFacts = Pick<DeadHostState, 'due_at' | 'problem'> & { address: string }
 
 /** `arrived` is null until somebody confirms or denies it. */
 export type OperatorSmsTest = { id: string; state: string; created_ms: number; arrived: boolean | null }

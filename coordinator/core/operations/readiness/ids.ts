@@ -21,7 +21,7 @@ export const readinessTitles = {
   new_locations: 'New locations',
   sms_gateways: 'SMS gateways',
   operator_phone: 'Alerts about Mailscout',
-  heartbeat: 'Heartbeat',
+  heartbeat: 'Alert if this host fails',
   monitors: 'Monitors and alerting',
   pending_monitors: 'Pending monitors',
   passwords: 'Monitor passwords',

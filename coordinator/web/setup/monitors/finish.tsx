@@ -1,10 +1,10 @@
-/** The last step of "Add monitor": proof that alerts arrive, a way back in, and a heartbeat. */
+/** The last step of "Add monitor": proof that alerts arrive, a way back in, and who reports a dead host. */
 import { SetPassword } from '../../account/set-password.tsx'
 import type { Monitor } from '../../api/resources.ts'
 import { monitorHref, overviewHref, withQuery } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
-import { Loaded } from '../../parts/panel.tsx'
-import { useLoad } from '../../state/hooks.ts'
+import { ActionError, Loaded } from '../../parts/panel.tsx'
+import { useAction, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { setupOutcome } from '../../text/setup.ts'
 import { Recipients } from '../../views/incidents/escalation.tsx'
@@ -16,6 +16,7 @@ const outcomes = {
   alert: 'The test alert arrived',
   password: 'Your password is set',
   heartbeat: 'The heartbeat is set',
+  dead_host: 'ntfy alerts you if this host fails',
 }
 
 export function Finish({ monitor }: { monitor: Monitor }) {
@@ -29,9 +30,8 @@ export function Finish({ monitor }: { monitor: Monitor }) {
 
 /** What is done or skipped is kept in the URL, so that it survives a reload. */
 function Task({ monitor }: { monitor: Monitor }) {
-  const { api, me, route, setParams } = useSession()
+  const { me, route, setParams } = useSession()
   const { params } = route
-  const [settings] = useLoad(() => api.get('/settings'), me.scope === 'operator' ? '' : null)
   const done = (task: keyof typeof outcomes) => () => setParams({ [task]: 'done' })
   const skip = (task: keyof typeof outcomes) => (
     <button type="button" class="button" onClick={() => setParams({ [task]: 'skipped' })}>
@@ -62,19 +62,47 @@ function Task({ monitor }: { monitor: Monitor }) {
         <SetPassword onDone={done('password')} beside={skip('password')} />
       </Question>
     )
-  if (!params.heartbeat && settings.state === 'ready' && !settings.value.heartbeat_url)
-    return (
-      <Question
-        title="Who watches Mailscout?"
-        about="If this host fails, Mailscout cannot alert you. A service that expects a heartbeat can."
-      >
-        <HeartbeatForm settings={settings.value} onDone={done('heartbeat')} beside={skip('heartbeat')} />
-      </Question>
-    )
-  return <Outcome ids={params.monitors?.split(',') ?? [monitor.id]} />
+  const ids = params.monitors?.split(',') ?? [monitor.id]
+  return !params.heartbeat && me.scope === 'operator' ? <WhoWatches ids={ids} /> : <Outcome ids={ids} />
 }
 
-function Outcome({ ids }: { ids: readonly string[] }) {
+/** Asks only if nothing would report the death of this host, and the operator has not declined that. */
+function WhoWatches({ ids }: { ids: readonly string[] }) {
+  const { api, setParams } = useSession()
+  const loading = useLoad(() => Promise.all([api.get('/settings'), api.get('/readiness')]), '')
+  const [declining, decline] = useAction(async () => {
+    await api.send('PATCH', '/settings', { dead_host_alert_declined: true })
+    setParams({ heartbeat: 'declined' })
+  })
+  return (
+    <Loaded of={loading} what="the settings">
+      {([settings, { items }]) => {
+        const item = items.find(({ id }) => id === 'heartbeat')
+        const hasChosen = settings.heartbeat_url !== null || settings.dead_host_alert_declined
+        if (item?.status !== 'warning') return <Outcome ids={ids} isScheduled={!!item && !hasChosen} />
+        return (
+          <Question
+            title="Who watches Mailscout?"
+            about={`${item.finding} A service that expects a heartbeat can alert you.`}
+          >
+            <HeartbeatForm
+              settings={settings}
+              onDone={() => setParams({ heartbeat: 'done' })}
+              beside={
+                <button type="button" class="button" onClick={decline}>
+                  Do without
+                </button>
+              }
+            />
+            <ActionError of={[declining]} />
+          </Question>
+        )
+      }}
+    </Loaded>
+  )
+}
+
+function Outcome({ ids, isScheduled = false }: { ids: readonly string[]; isScheduled?: boolean }) {
   const { params } = useSession().route
   return (
     <Loaded of={useNewMonitors(ids)} what="the monitors">
@@ -83,7 +111,7 @@ function Outcome({ ids }: { ids: readonly string[] }) {
           <NewMonitors monitors={monitors} />
           {Object.entries(outcomes).map(
             ([task, word]) =>
-              params[task] === 'done' && (
+              (task === 'dead_host' ? isScheduled : params[task] === 'done') && (
                 <Mark key={task} mark={{ tone: 'good', shape: 'check', word, meaning: '' }} />
               ),
           )}

@@ -1,6 +1,6 @@
 import type { Settings } from '../../api/resources.ts'
 import { AllowAddress } from '../../forms/allow-address.tsx'
-import { Field } from '../../forms/fields.tsx'
+import { Field, Switch } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import type { FieldSection, FormProps } from './section.ts'
 
@@ -8,6 +8,38 @@ const name = 'heartbeat_url'
 const hints = {
   unset: 'From a service such as Healthchecks or Uptime Kuma that expects a request every minute',
   set: 'Hidden. Leave it as it is to keep it, or empty it to stop the heartbeat',
+}
+
+const hasTopic = ({ operator_destinations }: Settings): boolean =>
+  operator_destinations.some(({ kind }) => kind === 'ntfy')
+
+const withoutHeartbeat = (settings: Settings): string =>
+  hasTopic(settings) && !settings.dead_host_alert_declined
+    ? 'only ntfy can alert you, within an hour'
+    : 'nobody is alerted'
+
+export const deadHost: FieldSection = {
+  path: 'dead-host',
+  member: 'dead_host_alert_declined',
+  title: 'Dead-host alert',
+  about:
+    'With an ntfy destination above, Mailscout keeps a push message scheduled there and postpones it. If ' +
+    'this host fails, it arrives within an hour.',
+  value: (settings) => {
+    if (settings.dead_host_alert_declined) return 'declined'
+    return hasTopic(settings) ? 'by ntfy' : ''
+  },
+  Fields: () => (
+    <Switch
+      name="dead_host_alert_declined"
+      label="Do without the dead-host alert"
+      hint="Nothing is scheduled, and the checklist stops asking for a heartbeat"
+    />
+  ),
+  costs: (before, after) =>
+    hasTopic(before) && !before.dead_host_alert_declined && after.dead_host_alert_declined && !after[name]
+      ? [{ what: 'If this host fails', before: 'ntfy alerts you', after: 'nobody is alerted' }]
+      : [],
 }
 
 export const heartbeat: FieldSection = {
@@ -19,7 +51,7 @@ export const heartbeat: FieldSection = {
   Fields: HeartbeatField,
   costs: (before, after) =>
     before.heartbeat_url && !after.heartbeat_url
-      ? [{ what: 'If Mailscout stops', before: 'another service alerts you', after: 'nobody is alerted' }]
+      ? [{ what: 'If Mailscout stops', before: 'another service alerts you', after: withoutHeartbeat(after) }]
       : [],
 }
 

@@ -26,7 +26,7 @@ import {
   forwardMailboxRow,
   title as forwardMailboxTitle,
 } from './forward-mailbox.tsx'
-import { heartbeat } from './heartbeat.tsx'
+import { deadHost, heartbeat } from './heartbeat.tsx'
 import {
   MailAccountPage,
   mailAccountPath,
@@ -51,7 +51,7 @@ const single = [smtp, smsGateways, voice, publicUrl]
 const selfMonitoring = {
   path: 'self-monitoring',
   title: 'Alerts about Mailscout',
-  sections: [destinations, heartbeat],
+  sections: [destinations, deadHost, heartbeat],
 }
 const domainChecks = { path: 'domain-checks', title: 'Domain checks', sections: [blocklists, rdap] }
 const probeSettings = {

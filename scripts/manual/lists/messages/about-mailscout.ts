@@ -85,9 +85,16 @@ export const aboutMailscout: Record<Exclude<Keyword, keyof typeof aboutMail>, Ke
     text: `A coordinator [cannot work](../operation/monitoring.md#alerts-when-a-coordinator-cannot-work). Log
       in to that host, read the coordinator's log, and run \`sudo mailscout doctor\`. If the message ends with
       "An outage may go unreported", alerts still go out, but Mailscout has stopped checking itself. MAILSCOUT
-      UP follows the repair.`,
+      UP follows the repair. A push message that ends its title with "is silent" is the
+      [dead-host alert](../operation/monitoring.md#the-dead-host-alert): check the host and its network.`,
   },
   'MAILSCOUT UP': { getUp: 'No', with: 'MAILSCOUT DOWN' },
+  'MAILSCOUT WAS DOWN': {
+    getUp: 'No',
+    sample: 'MAILSCOUT WAS DOWN for 2 h 10 min from 03:12 UTC. 3 monitors went untested',
+    text: `Mailscout runs again after [more than five minutes](../operation/monitoring.md#after-an-absence) in
+      which it did not. If you did not stop it, look for the cause in the host's log.`,
+  },
   'PROBE REJECTED': {
     getUp: 'No',
     sample: 'PROBE REJECTED fra-1: 14 domains reject its mail. Check blocklists, reverse DNS and SPF',

@@ -25,9 +25,10 @@ connect. Or it has no HTTPS, and is neither a private address nor a local name s
   root_key: `You have [replaced the root key](../operation/backups.md#replace-the-root-key), and a probe or a
 responder does not use the new key yet. Give each named probe a new token. Then run the item's command on each
 named mail server, because those round trips send no alerts until then.`,
-  heartbeat: `If its host stops or loses the network, Mailscout cannot tell you.
-[Set up a heartbeat](../operation/monitoring.md#set-up-a-heartbeat), so that another service notices. This
-item is only a suggestion.`,
+  heartbeat: `If its host stops or loses the network, Mailscout cannot tell you. This is a warning
+until an ntfy server on another host has confirmed the
+[dead-host alert](../operation/monitoring.md#the-dead-host-alert), or you have
+[set up a heartbeat](../operation/monitoring.md#set-up-a-heartbeat), or chosen to do without.`,
   passwords: `The encryption key must decrypt every stored password, or the monitors that log in are not
 tested. Put the right key back into \`DATA_DIR/keys/secrets.key\`, or wherever your
 [settings](settings.md#data-and-backups) keep it.`,

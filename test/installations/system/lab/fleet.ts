@@ -53,6 +53,7 @@ export async function startFleet(
   const bundle = lab.share(await buildResponder(join(lab.directory, 'mailscout-responder.cjs')))
   let phones = 0
   await testSms(api, {})
+  await api.patch('/v1/settings', { dead_host_alert_declined: true })
 
   /** Creates a monitor with its own phone. */
   async function watch(

@@ -149,7 +149,7 @@ describe('the wizard on one host without port 25', { skip }, () => {
     await seeQuestion(anna, /^Which password/, 'finish-password')
     await anna.press('Skip')
     await seeQuestion(anna, /^Who watches/, 'finish-heartbeat')
-    await anna.press('Skip')
+    await anna.press('Do without')
     await seeQuestion(anna, 'The setup is complete', 'finish')
     await anna.press('Go to overview')
     assert.deepEqual(anna.faults.splice(0), [])

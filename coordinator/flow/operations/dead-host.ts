@@ -1,0 +1,143 @@
+/** Keeps the dead-host alerts scheduled, and cancels those that are no longer wanted. */
+import { hostname } from 'node:os'
+import { isDeepStrictEqual } from 'node:util'
+import { secondMs } from '../../../common/durations.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { Destination } from '../../channels/channel.ts'
+import type { LiveSettings, OperatorDestination } from '../../channels/live-settings.ts'
+import { cancel, readAllowance, schedule } from '../../channels/ntfy/scheduled.ts'
+import { teamId } from '../../core/access/team.ts'
+import { deadHostText } from '../../core/notifications/dead-host-text.ts'
+import {
+  afterAttempt,
+  beforeAttempt,
+  type DeadHostOutcome,
+  hasFired,
+  intervalOf,
+  isAllowanceShort,
+  mayBeHeld,
+  nextStep,
+  onePerServer,
+} from '../../core/operations/dead-host.ts'
+import type { InstallationSettings } from '../../settings/installation-settings.ts'
+import { onlyTimeZone } from '../../store/access/customers.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { replaceSecret } from '../../store/monitors/secrets.ts'
+import { problemsOfOperator } from '../../store/notifications/destinations.ts'
+import {
+  addDeadHostAlert,
+  type DeadHostRow,
+  forgetDeadHostAlerts,
+  listDeadHostAlerts,
+  lockDeadHostAlerts,
+  saveDeadHostAlert,
+} from '../../store/operations/dead-host.ts'
+import type { ChannelContext } from '../notifications/read-destination.ts'
+import type { Job } from '../queues/jobs.ts'
+
+/** `canAlert`: this coordinator could send alerts now. */
+export type DeadHostOptions = { delayMs: number; canAlert(): boolean }
+type Context = ChannelContext & DeadHostOptions & { settings: InstallationSettings; signal: AbortSignal }
+type Attempt = { step: 'postpone' | 'cancel'; to: Destination; before: DeadHostRow; claimed: DeadHostRow }
+
+export const deadHostJob = (context: Context): Job => ({
+  name: 'postponing the dead-host alert',
+  everyMs: Math.min(5 * secondMs, intervalOf(context.delayMs) / 4),
+  async run() {
+    const { database, settings } = context
+    const { missing, steps } = await plan(context, database.system)
+    if (missing.length + steps.length === 0) return
+    // Another coordinator may have acted on a change that this one has yet to hear of.
+    await settings.load(database.system)
+    const attempts = await database.system.begin((sql) => claim(context, sql))
+    await Promise.all(attempts.map((attempt) => carryOut(context, attempt)))
+  },
+})
+
+/** The operator's destinations that are to have a dead-host alert. */
+export async function deadHostDestinations(sql: Sql, settings: LiveSettings): Promise<OperatorDestination[]> {
+  const topics = settings.operator.filter(({ destination }) => destination.kind === 'ntfy')
+  if (topics.length === 0 || settings.declinesDeadHostAlert) return []
+  const problems = await problemsOfOperator(sql)
+  const enabled = topics.filter(({ address }) => !problems.get(address)?.disabled_reason)
+  return onePerServer(enabled.map((one) => ({ ...one, server: new URL(one.destination.address).host })))
+}
+
+/** Without its login. A new password must replace the old one, with which nothing could be cancelled. */
+function placeOf({ address }: Destination): string {
+  const { origin, pathname } = new URL(address)
+  return origin + pathname
+}
+
+async function plan({ settings, secretKeys, delayMs, canAlert }: Context, sql: Sql) {
+  const rows = await listDeadHostAlerts(sql)
+  const wanted = await deadHostDestinations(sql, settings)
+  const timing = { nowMs: await databaseNowMs(sql), delayMs }
+  const missing = new Map(wanted.map((one) => [placeOf(one.destination), one]))
+  const steps = rows.flatMap((row) => {
+    const keys = secretKeys()
+    // A lost key makes this job fail only while there is something to cancel.
+    const isLost = !keys.ids.includes(row.key_id) && !mayBeHeld(row, timing.nowMs)
+    const stored: Destination | null = isLost ? null : JSON.parse(keys.decrypt(row))
+    const current = stored && !hasFired(row, timing.nowMs) ? missing.get(placeOf(stored)) : undefined
+    if (current) missing.delete(placeOf(current.destination))
+    const hasNewLogin = current !== undefined && !isDeepStrictEqual(current.destination, stored)
+    const step = nextStep(row, { isWanted: current !== undefined, hasNewLogin, canAlert: canAlert() }, timing)
+    const to = current?.destination ?? stored
+    return step === null ? [] : { step, to, row: { ...row, address: current?.address ?? row.address } }
+  })
+  return { missing: [...missing.values()], steps, timing }
+}
+
+/** Commits before any request is made, so that a crash leaves no message of which the database is unaware. */
+async function claim(context: Context, sql: Sql): Promise<Attempt[]> {
+  const seal = (id: string, to: Destination) =>
+    context.secretKeys().encrypt({ customer_id: teamId, id }, JSON.stringify(to))
+  await lockDeadHostAlerts(sql)
+  for (const { address, destination } of (await plan(context, sql)).missing)
+    await addDeadHostAlert(sql, address, seal(uuidv7(context.runtime), destination))
+  const { steps, timing } = await plan(context, sql)
+  const attempts: Attempt[] = []
+  for (const { step, to, row } of steps) {
+    if (step === 'forget' || to === null) {
+      await forgetDeadHostAlerts(sql, [row])
+      continue
+    }
+    const claimed = { ...row, ...beforeAttempt(row, step, timing) }
+    await replaceSecret(sql, seal(row.id, to))
+    await saveDeadHostAlert(sql, claimed)
+    attempts.push({ step, to, before: row, claimed })
+  }
+  return attempts
+}
+
+async function carryOut(context: Context, attempt: Attempt): Promise<void> {
+  const { database, logger, delayMs } = context
+  const { step, before, claimed } = attempt
+  const outcome = await request(context, attempt)
+  const state = afterAttempt(before, claimed, outcome, { nowMs: await database.nowMs(), delayMs })
+  await saveDeadHostAlert(database.system, { ...claimed, ...state })
+  const { problem } = outcome
+  if (problem !== null && problem !== before.problem)
+    logger.warn({ address: before.address, problem }, `could not ${step} the dead-host alert`)
+}
+
+async function request(context: Context, { step, to, before }: Attempt): Promise<DeadHostOutcome> {
+  const { database, runtime, settings, signal, delayMs } = context
+  const { id } = before
+  const way = { runtime, network: settings.network, signal }
+  if (step === 'cancel') return await cancel(to, id, way)
+  const allowance = await readAllowance(to, way)
+  const nowMs = await database.nowMs()
+  if (allowance !== null && isAllowanceShort(allowance)) {
+    const effect = mayBeHeld(before, nowMs) ? (await cancel(to, id, way)).effect : 'none'
+    return { effect: effect === 'cancelled' ? effect : 'none', problem: 'allowance' }
+  }
+  const text = deadHostText(
+    hostname(),
+    { nowMs, delayMs },
+    (await onlyTimeZone(database.system)) ?? undefined,
+  )
+  return await schedule(to, { id, delayMs, ...text }, way)
+}
