@@ -14,6 +14,7 @@ const guides: [link: string, commands: string[]][] = [
   ['[Install the responder](../testing/responder.md)', ['responder']],
   ['[Troubleshooting](../operation/troubleshooting.md)', ['doctor']],
   ['[Use Mailscout with Nagios, Icinga, Checkmk or Zabbix](../providers/other-monitors.md)', ['status']],
+  ['[The dead-host alert](../operation/monitoring.md#the-dead-host-alert)', ['cancel-dead-host-alert']],
   ['[Plan maintenance](../alerts/maintenance.md)', ['maintenance']],
   ['[Keep the configuration in a YAML file](../providers/config-as-code.md)', ['export', 'apply']],
   ['[Back up and restore](../operation/backups.md)', ['backup', 'rotate-secrets']],
