@@ -260,6 +260,22 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await isAt('The setup is complete')
   })
 
+  test('asks who watches Mailscout until the operator has declined', async () => {
+    const target = { address: 'scout@acme.example' }
+    const { body } = await acme.ask('POST', '/v1/monitors', { name: 'Mail', kind: 'roundtrip', target })
+    const finish = `/#/monitors/${body.id}/finish?alert=skipped`
+    await ann.page.goto(`/#key=${api.operatorKey}`)
+    await ann.see(/^Live$/)
+    await ann.page.goto(finish)
+    await seeQuestion(ann, 'Who watches Mailscout?', 'finish-heartbeat')
+    await ann.press('Do without')
+    await ann.see('Go to overview')
+    await ann.page.goto(finish)
+    await ann.page.reload()
+    await ann.see('Go to overview')
+    expect((await api.operator('GET', '/v1/settings')).body.dead_host_alert_declined).toBe(true)
+  })
+
   test('proposes a test address that no monitor uses', async () => {
     await acme.ask('POST', '/v1/monitors', {
       name: 'Forward',

@@ -216,7 +216,7 @@ const messages = eventsAbout(
     'installation.not_reached_over': 'No open alert is missing a recipient any more',
     'installation.down': 'Mailscout itself does not work',
     'installation.up': 'Mailscout works again',
-    'installation.was_down': 'Mailscout runs again after more than five minutes in which it did not',
+    'installation.was_down': 'Mailscout did not run for more than five minutes',
   },
 )
 
