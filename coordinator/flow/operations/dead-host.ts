@@ -43,7 +43,8 @@ type Attempt = { step: 'postpone' | 'cancel'; to: Destination; before: DeadHostR
 
 export const deadHostJob = (context: Context): Job => ({
   name: 'postponing the dead-host alert',
-  everyMs: Math.min(5 * secondMs, intervalOf(context.delayMs) / 4),
+  // Short, because the wizard asks whether it is scheduled soon after the first destination is saved.
+  everyMs: Math.min(2 * secondMs, intervalOf(context.delayMs) / 4),
   async run() {
     const { database, settings } = context
     const { missing, steps } = await plan(context, database.system)

@@ -5,10 +5,11 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SMTPServer } from 'smtp-server'
-import { describe } from 'vitest'
+import { describe, expect } from 'vitest'
 import { freePort } from '../../../demo/free-port.ts'
 import type { Person } from '../../support/browser/person.ts'
 import { startServe } from '../../support/coordinator/served.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { makeCertificate } from '../../support/servers/certificate.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
 import { createDovecot, whyNoDovecot } from '../../support/servers/dovecot.ts'
@@ -126,10 +127,10 @@ const steps: Steps<Awaited<ReturnType<typeof startHost>>> = {
     await ann.press('Set password')
     await ann.see('runs on this host, and would fail with it')
     await look(ann, 'heartbeat')
-    assert.equal(
-      (await site.ntfy.polled(topic, { scheduled: true })).filter((one) => one.sequence_id).length,
-      1,
-    )
+    const titles = async () => (await site.ntfy.polled(topic, { scheduled: true })).map(({ title }) => title)
+    await expect
+      .poll(titles, { timeout: patienceMs, interval: 1000 })
+      .toContainEqual(expect.stringMatching(/is silent$/))
     await ann.fill({ 'Heartbeat URL': `${site.receiver.url}/heartbeat` })
     await ann.press('Save heartbeat')
     for (const outcome of ['The test alert arrived', 'Your password is set', 'The heartbeat is set'])
