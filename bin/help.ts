@@ -23,7 +23,15 @@ export const groups = [
   },
   {
     title: 'Look after its data and keys',
-    names: ['backup', 'restore', 'move', 'upgrade-database', 'rotate-secrets', 'replace-root-key', 'cancel-dead-host-alert'],
+    names: [
+      'backup',
+      'restore',
+      'move',
+      'upgrade-database',
+      'rotate-secrets',
+      'replace-root-key',
+      'cancel-dead-host-alert',
+    ],
     example: 'backup /backups/nightly',
   },
 ]

@@ -36,7 +36,7 @@ import { startHangWatch } from './process/hangs/watch.ts'
 import { startHeartbeat } from './process/heartbeat.ts'
 import { OwnHttps } from './process/https/own-https.ts'
 import { GatewayReach } from './process/self-monitoring/gateway-reach.ts'
-import { startWatchdog } from './process/self-monitoring/watchdog.ts'
+import { startWatchdog, type Watchdog } from './process/self-monitoring/watchdog.ts'
 import { serve, setupOf } from './process/serving.ts'
 import { startWorkerPools } from './process/worker-pool/start.ts'
 import { startWorkers } from './process/workers.ts'
@@ -105,7 +105,8 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       .stopWith({ kind: 'database_stopped', since_ms: runtime.monotonicMs() })
       .finally(() => options.onFatal(error))
   try {
-    const started = await startWhenDatabaseWorks({ ...options, onFatal, keyFollower }, settings, (error) => {
+    const starting = { ...options, onFatal, keyFollower, watchdog }
+    const started = await startWhenDatabaseWorks(starting, settings, (error) => {
       findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
     })
     findProblem = started.findProblem
@@ -159,7 +160,7 @@ function createSettings(
   })
 }
 
-type Starting = CoordinatorOptions & { keyFollower: KeyFollower }
+type Starting = CoordinatorOptions & { keyFollower: KeyFollower; watchdog: Watchdog }
 type Started = RunningCoordinator & { findProblem: () => Problem | null }
 
 /**
@@ -223,7 +224,7 @@ async function startOnce(
     stops.push(await followSettings(settings, context))
     await adoptEarlierTests(database.system, knownGateways(settings.gateways))
     await adoptRestores(database.system)
-    stops.push(await startHeartbeat(context))
+    stops.push(await startHeartbeat(context, config.isDemo ? undefined : options.watchdog))
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
@@ -256,6 +257,7 @@ async function startOnce(
       retentionDays: config.retentionDays,
       silenceMarginMs: config.silenceMarginMs,
       lossWaitMs: config.lossWaitMs,
+      deadHost: { delayMs: config.deadHostDelayMs, canAlert: options.watchdog.canAlert },
     })
     // The pools stop first, so that nothing waits for a long task.
     stops.push(workers.stop, pools.stop)

@@ -25,6 +25,7 @@ import { readPhone } from './core/notifications/sms/phone-numbers.ts'
 import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
 import { parseAllowHttpFrom } from './settings/allow-http.ts'
 import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
+import { readDeadHostDelayMs } from './settings/dead-host.ts'
 import { type HttpsSettings, readHttpsSettings } from './settings/https.ts'
 import { parseSecretKeys, type SecretKeySettings } from './settings/keys/secret-keys.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
@@ -73,6 +74,7 @@ export type CoordinatorConfig = SecretKeySettings & {
   lossWaitMs: number
   /** Requested every minute while alerts can be sent. A secret, as it lets anyone fake the heartbeat. */
   heartbeatUrl: URL | null
+  deadHostDelayMs: number
   /** Null: the stored setting applies. */
   rdap: { isEnabled: boolean | null; bootstrapUrl: string | null }
   /** How long results are kept. Null: the installation's default. */
@@ -143,6 +145,7 @@ export function readCoordinatorConfig(
       settings.integer('MAILSCOUT_LOSS_WAIT_S', lossWaitMsDefault / 1000, { min: 10, max: 3600 }) * 1000,
     silenceMarginMs: settings.integer('MAILSCOUT_SILENCE_MARGIN_S', 900, { min: 30, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
+    deadHostDelayMs: readDeadHostDelayMs(settings),
     rdap: {
       isEnabled: settings.parsed<boolean | null>('MAILSCOUT_RDAP', null, parseSwitch),
       bootstrapUrl: settings.parsed('MAILSCOUT_RDAP_BOOTSTRAP_URL', null, readBootstrapUrl),

@@ -1,7 +1,7 @@
 /** Keeps the dead-host alerts scheduled, and cancels those that are no longer wanted. */
 import { hostname } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
-import { secondMs } from '../../../common/durations.ts'
+import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Destination } from '../../channels/channel.ts'
 import type { LiveSettings, OperatorDestination } from '../../channels/live-settings.ts'
@@ -27,8 +27,10 @@ import { replaceSecret } from '../../store/monitors/secrets.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
 import {
   addDeadHostAlert,
+  bringForward,
   type DeadHostRow,
   forgetDeadHostAlerts,
+  hasJustPushed,
   listDeadHostAlerts,
   lockDeadHostAlerts,
   saveDeadHostAlert,
@@ -41,20 +43,36 @@ export type DeadHostOptions = { delayMs: number; canAlert(): boolean }
 type Context = ChannelContext & DeadHostOptions & { settings: InstallationSettings; signal: AbortSignal }
 type Attempt = { step: 'postpone' | 'cancel'; to: Destination; before: DeadHostRow; claimed: DeadHostRow }
 
-export const deadHostJob = (context: Context): Job => ({
-  name: 'postponing the dead-host alert',
-  // Short, because the wizard asks whether it is scheduled soon after the first destination is saved.
-  everyMs: Math.min(2 * secondMs, intervalOf(context.delayMs) / 4),
-  async run() {
-    const { database, settings } = context
-    const { missing, steps } = await plan(context, database.system)
-    if (missing.length + steps.length === 0) return
-    // Another coordinator may have acted on a change that this one has yet to hear of.
-    await settings.load(database.system)
-    const attempts = await database.system.begin((sql) => claim(context, sql))
-    await Promise.all(attempts.map((attempt) => carryOut(context, attempt)))
-  },
-})
+export function deadHostJob(context: Context): Job {
+  const { database, settings, runtime, delayMs } = context
+  let lookDueMs = Number.NEGATIVE_INFINITY
+  return {
+    name: 'postponing the dead-host alert',
+    everyMs: Math.min(5 * secondMs, intervalOf(delayMs) / 4),
+    async run() {
+      if (runtime.monotonicMs() >= lookDueMs) {
+        lookDueMs = runtime.monotonicMs() + minuteMs
+        await watchAllowance(context)
+      }
+      const { missing, steps } = await plan(context, database.system)
+      if (missing.length + steps.length === 0) return
+      // Another coordinator may have acted on a change that this one has yet to hear of.
+      await settings.load(database.system)
+      const attempts = await database.system.begin((sql) => claim(context, sql))
+      await Promise.all(attempts.map((attempt) => carryOut(context, attempt)))
+    },
+  }
+}
+
+/** A large outage can use up the day's messages between two postponements, and cancelling needs one. */
+async function watchAllowance({ database, settings, runtime, signal }: Context): Promise<void> {
+  const wanted = await deadHostDestinations(database.system, settings)
+  if (wanted.length === 0 || !(await hasJustPushed(database.system))) return
+  for (const { address, destination } of wanted) {
+    const allowance = await readAllowance(destination, { runtime, network: settings.network, signal })
+    if (allowance !== null && isAllowanceShort(allowance)) await bringForward(database.system, address)
+  }
+}
 
 /** The operator's destinations that are to have a dead-host alert. */
 export async function deadHostDestinations(sql: Sql, settings: LiveSettings): Promise<OperatorDestination[]> {

@@ -44,3 +44,14 @@ export const forgetDeadHostAlerts = (sql: Sql, rows: readonly { id: string }[]):
     teamId,
     rows.map(({ id }) => id),
   )
+
+/** Makes the next attempt due, if the last one has scheduled a message. */
+export async function bringForward(sql: Sql, address: string): Promise<void> {
+  await sql`update dead_host_alerts set next_at = now() where address = ${address} and failures = 0`
+}
+
+export async function hasJustPushed(sql: Sql): Promise<boolean> {
+  const found = await sql`
+    select from pages where accepted_at > now() - interval '2 minutes' and channel = 'ntfy' limit 1`
+  return found.length > 0
+}

@@ -142,6 +142,18 @@ describe.skipIf(ntfyPath === undefined)('with ntfy', () => {
     expect(await finding()).toContain('kept for real alerts')
   })
 
+  test('a flood of real alerts cancels it between two postponements, while that is still possible', async () => {
+    const small = await otherNtfy('--visitor-message-daily-limit', '10')
+    await use(small.urlOf('ops'))
+    for (let count = 0; count < 7; count++) await fetch(small.urlOf('customer'), { method: 'POST' })
+    await api.admin`
+      insert into pages (id, kind, step, round, recipient, channel, address, text, state, due_at, accepted_at)
+      values (time_ordered_id(), 'absence', 0, 0, 'operator', 'ntfy', 'a topic', '', 'accepted', now(), now())`
+    onTestFinished(async () => void (await api.admin`delete from pages`))
+    await run()
+    expect([await held('ops', small), await spent(small)]).toEqual([[], 9])
+  })
+
   test('an old server publishes nothing, and readiness says why each server does not count', async () => {
     const published: unknown[] = []
     // ntfy 2.15 publishes what is posted to its root or to a topic, and knows no path below a topic.

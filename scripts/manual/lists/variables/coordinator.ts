@@ -78,6 +78,9 @@ const alerts: Described = {
   MAILSCOUT_SMTP_FROM: { default: "that account's user", meaning: 'the sender of alert e-mails' },
   MAILSCOUT_OPERATOR_PHONE: 'the number for alerts about Mailscout itself',
   MAILSCOUT_HEARTBEAT_URL: 'the URL of the [heartbeat](../operation/monitoring.md#set-up-a-heartbeat)',
+  MAILSCOUT_DEAD_HOST_S:
+    'seconds until the [dead-host alert](../operation/monitoring.md#the-dead-host-alert) is due. Lower it ' +
+    'only for a test, because it then uses more messages',
   MAILSCOUT_OPERATOR_WAIT_S:
     'seconds that the operator has for an [unconfirmed outage](../alerts/timing.md#unconfirmed-outages) ' +
     'before the customer is alerted',
