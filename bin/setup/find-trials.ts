@@ -2,8 +2,8 @@
 import { existsSync, globSync } from 'node:fs'
 import { join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
+import { wasHandedOver } from '../../common/host/handed-over.ts'
 import { shellWord } from '../../common/host/shell.ts'
-import { wasHandedOver } from '../../coordinator/process/handed-over.ts'
 import { tryRun } from '../probe/system.ts'
 import { realPathOf } from '../services/find.ts'
 

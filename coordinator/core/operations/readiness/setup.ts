@@ -59,7 +59,7 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
 
 const addingHttps = [
   step(
-    'Point a DNS name at this host, and open ports 80 and 443. With the name, the service gets a certificate:',
+    'Point a DNS name at this host, and open ports 80 and 443. Then give the service that name:',
     'Command',
     setupCommand,
   ),

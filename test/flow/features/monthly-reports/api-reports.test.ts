@@ -154,7 +154,8 @@ test('an invalid period is rejected with the name of the parameter', async () =>
   expect((await report('month=2025/2')).body).toMatchObject({ last_day: '2025-02-28', uptime: null })
 
   await copyMonitor(api.admin, monitor.id, 1366)
-  const year = `first_day=${dateOf(365)}`
+  // With its last day, because today is a day later for some customers in the evening.
+  const year = `first_day=${dateOf(365)}&last_day=${dateOf(0)}`
   expect((await report(year)).body.detail).toContain('can cover 1366 monitors')
   const rows = tableOf((await api.operator('GET', `/v1/reports?${year}&format=csv`)).body)
   expect(rows.find((row) => row.customer_name === 'Large')).toMatchObject({ monitors: '1367', outages: '' })

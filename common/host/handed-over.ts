@@ -1,7 +1,7 @@
 /** A trial whose data the service has taken over must not run again, or both would test and alert. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { MailscoutError } from '../../common/errors.ts'
+import { MailscoutError } from '../errors.ts'
 
 export const handOverNote = (dataDir: string): string => join(dataDir, 'moved-to-service')
 
