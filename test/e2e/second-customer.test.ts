@@ -1,4 +1,4 @@
-/** Roles while there is one customer, and adding the second. SCREENSHOTS names a folder for pictures. */
+/** Roles with one customer, adding the second, and the team. SCREENSHOTS names a folder for pictures. */
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { webDirectory } from '../../scripts/build-web.ts'
@@ -70,4 +70,13 @@ test.skipIf(chromiumPath === undefined)('no role reaches a later customer withou
   await see('Only a new invitation')
   await press('Limit now')
   await main.getByText('Now sees only Globex').waitFor()
+
+  await page.goto(`${base}/#/`)
+  await press('Yes, alert my team')
+  await see('There is nobody to alert yet')
+  const operator_destinations = [{ kind: 'sms', address: '+61491570156' }]
+  await api.operator('PATCH', '/v1/settings', { operator_destinations })
+  await press('Yes, alert my team')
+  await main.getByRole('heading', { name: 'Operator', exact: true }).waitFor()
+  await see('Step 1')
 })

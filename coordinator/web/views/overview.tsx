@@ -33,7 +33,7 @@ export function Overview() {
       <Status />
       {isCalm ? <OnlyPath /> : <OpenIncidents />}
       {isUrgent && checklist}
-      {isCalm && readiness && <TeamQuestion readiness={readiness} onAnswered={reload} />}
+      {readiness && <TeamQuestion readiness={readiness} onAnswered={reload} />}
       <MonitorList />
       {!isUrgent && checklist}
     </main>
