@@ -79,4 +79,15 @@ test.skipIf(chromiumPath === undefined)('no role reaches a later customer withou
   await press('Yes, alert my team')
   await main.getByRole('heading', { name: 'Operator', exact: true }).waitFor()
   await see('Step 1')
+  await page.goto(`${base}/#/service-levels/new`)
+  await see('Alerts Operator')
+  await fill('Name', 'without')
+  await main.getByLabel('Team policy').selectOption({ label: 'None' })
+  await press('Add service level')
+  await main
+    .getByRole('link', { name: 'without' })
+    .or(main.getByRole('heading', { name: 'without' }))
+    .waitFor()
+  const [newest] = (await api.operator('GET', '/v1/service-levels')).body.data
+  expect(newest).toMatchObject({ name: 'without', team_policy_id: null })
 })

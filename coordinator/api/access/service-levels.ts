@@ -9,11 +9,8 @@ import {
 import { ById, ListQuery } from '../../contract/schemas.ts'
 import { areRelayed, countLocations, newMonitor } from '../../core/monitors/settings/locations.ts'
 import { presetFigures } from '../../core/monitors/time-to-alert/preset-figures.ts'
-import {
-  changeServiceLevel,
-  createServiceLevel,
-  removeServiceLevel,
-} from '../../manage/access/service-levels.ts'
+import { changeServiceLevel, removeServiceLevel } from '../../manage/access/service-levels.ts'
+import { createLevelWithTeam } from '../../manage/access/team-alerts.ts'
 import { found } from '../../manage/errors.ts'
 import {
   findLevelOfCustomer,
@@ -85,7 +82,7 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
       }
     },
   )
-  routes.create({ summary: 'Create a service level', body: NewServiceLevel }, createServiceLevel)
+  routes.create({ summary: 'Create a service level', body: NewServiceLevel }, createLevelWithTeam)
   const description =
     'Monitors follow in the background, and contacts when they are next changed. A customer who is ' +
     'over a lowered quota keeps their monitors, but cannot add any.'

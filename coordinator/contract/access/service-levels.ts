@@ -71,7 +71,8 @@ const settings = {
     description: 'The uptime that reports compare with, in percent; null or left out for no target',
   }),
   team_policy_id: TeamPolicyId(
-    "The policy of the operator's team for the monitors of these customers; null or left out for none",
+    "The policy of the operator's team for the monitors of these customers; null for none. Left " +
+      'out in a new level, it is none, or that of most levels once you have said yes to team alerts',
   ),
 }
 export const NewServiceLevel = query({

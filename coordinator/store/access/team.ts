@@ -79,3 +79,6 @@ export const listLevelsWithoutTeam = (sql: Sql) => sql<{ id: string }[]>`
     select bool_or(c.id <> ${ownCustomerId}) from customers c
     where c.service_level_id = level.id and c.deleted_at is null), true)
   order by id`
+
+export const listTeamPoliciesOfLevels = (sql: Sql) =>
+  sql<{ team_policy_id: string | null }[]>`select team_policy_id from service_levels`

@@ -1,9 +1,13 @@
+import { useEffect, useRef } from 'preact/hooks'
+import { usualTeamPolicy } from '../../core/access/team.ts'
 import { paidChannels } from '../../core/notifications/channels.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import type { Cost } from '../costs/cost.ts'
 import { Choices, Field } from '../forms/fields.tsx'
+import { useForm } from '../forms/form.tsx'
 import { Ask, Folded } from '../forms/layout.tsx'
+import { useAll } from '../state/lists.ts'
 import { channelTitle } from '../text/destinations.ts'
 import { seconds } from '../text/time.ts'
 import type { Collection } from './collection.tsx'
@@ -45,7 +49,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
     channels: ['sms'],
     sms_per_day: 50,
   }),
-  Fields: () => (
+  Fields: ({ isNew }) => (
     <>
       <Ask title="What do its customers get?">
         <Field name="name" hint="Spreadsheets and the API assign the level by this name" />
@@ -79,10 +83,25 @@ export const serviceLevels: Collection<ServiceLevel> = {
         <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
         <Field name="sms_per_day" hint="Above this, test SMS and drills stop. Alerts are still sent" />
         <TeamPolicyField none="None" />
+        {isNew && <StartWithUsualTeam />}
       </Ask>
     </>
   ),
   costs: teamCosts,
   Summary: ({ item }) => `${levelText(item)}, ${item.sms_per_day} SMS per day`,
   DeleteWarning: () => <p>No customer has this service level.</p>,
+}
+
+function StartWithUsualTeam() {
+  const { values, set } = useForm()
+  const [levels] = useAll('/service-levels')
+  const usual = levels.state === 'ready' ? usualTeamPolicy(levels.value) : null
+  const wasOffered = useRef(false)
+  useEffect(() => {
+    if (usual === null || values.team_policy_id !== undefined) return
+    // None must be sent as null, because the API fills in a field that is left out.
+    set('team_policy_id', wasOffered.current ? null : usual)
+    wasOffered.current = true
+  }, [usual, values.team_policy_id])
+  return null
 }

@@ -22,7 +22,7 @@ export function TeamQuestion({ readiness, onAnswered }: { readiness: Readiness; 
       <div class="stack">
         <p>
           {question.consequence} With Yes, it also alerts your <a href="#/team">on-call team</a>. If the team
-          has no policy yet, the alerts go where those about Mailscout go.
+          has no policy yet, it gets a contact with a copy of your destinations for alerts about Mailscout.
         </p>
         <div class="actions">
           <button type="button" class="button button-primary" onClick={accept}>

@@ -35,6 +35,12 @@ test("yes alerts the operator's destinations for every customer, also if it is s
   expect(contacts).toMatchObject([{ methods: [phone, { kind: 'ntfy', token: '********' }] }])
   expect((await get(`monitors/${monitor.id}`)).effective_team_policy_id).toBe(policies[0].id)
   expect(await isAsked()).toBe(false)
+
+  const { id: _, etag: __, created_at: ___, team_policy_id, ...level } = (await get('service-levels')).data[0]
+  const teamOf = async (fields: object) =>
+    (await api.operator('POST', '/v1/service-levels', { ...level, ...fields })).body.team_policy_id
+  expect(await teamOf({ name: 'later' })).toBe(team_policy_id)
+  expect(await teamOf({ name: 'without', team_policy_id: null })).toBe(null)
 })
 
 test('no changes nothing, and is not asked again', async () => {
