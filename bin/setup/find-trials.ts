@@ -21,8 +21,11 @@ export function findTrials(
       'NOT_FOUND',
       `There is no installation in ${named}. Name the folder that "npm run serve" prints after "Data".`,
     )
+  // A named trial is taken even a second time, because the service may have lost its copy.
   const isTrial = (folder: string) =>
-    isInstallation(folder) && !wasHandedOver(folder) && realPathOf(folder) !== realPathOf(ofService)
+    isInstallation(folder) &&
+    (folder === named || !wasHandedOver(folder)) &&
+    realPathOf(folder) !== realPathOf(ofService)
   const { SUDO_USER: user } = process.env
   const home = user && tryRun('getent', 'passwd', user)?.split(':')[5]
   const wanted = named ?? (home && join(home, inHome))

@@ -43,6 +43,8 @@ export function saveSettings(settings: Record<string, string>): void {
 export function stopService(): () => void {
   const start = () => void tryRun('systemctl', 'enable', '--now', unit)
   process.once('exit', start)
+  // A dropped SSH session would otherwise end this process without that event.
+  process.once('SIGHUP', () => process.exit(1))
   run('systemctl', 'stop', unit)
   return start
 }

@@ -1,5 +1,16 @@
 /** Gives the stopped service the data of a trial. The trial's own folder only gains a note. */
-import { globSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import {
+  existsSync,
+  globSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { syncFolder, writeDurably } from '../../common/data-files.ts'
 import { MailscoutError } from '../../common/errors.ts'
@@ -38,16 +49,31 @@ export async function takeOver(options: CoordinatorOptions, trial: string | unde
   ]
   if (databaseUrl !== null || !hasEmbedded(trial)) return staying('it or the service has a DATABASE_URL')
   if (await isServiceSetUp(options)) return staying('the service has been set up already')
+  const warn = () => console.error('The trial is stopped, so nothing is monitored. Repeat this command.')
+  process.once('exit', warn)
   await stopTrial(options, trial)
   options.write(`Copying the trial from ${trial} …\n`)
+  await moveData(options, trial)
+  process.off('exit', warn)
+  return []
+}
+
+async function moveData(options: CoordinatorOptions, trial: string): Promise<void> {
+  const { dataDir } = options.config
+  // The service makes it only at its first start. The trial's PostgreSQL must be able to enter it.
+  if (!existsSync(dataDir)) run('install', '--directory', '--mode=755', dataDir)
   const { place, release } = await lockPlace({ ...options, dataDir: trial })
   for (const left of globSync(join(dataDir, 'incoming-*'))) rmSync(left, { recursive: true })
   const copy = mkdtempSync(join(dataDir, 'incoming-'))
   try {
     run('cp', '--archive', `${trial}/.`, copy)
-    if (place.folder !== place.home) {
-      rmSync(join(copy, 'postgres'), { recursive: true })
-      run('cp', '--archive', place.folder, join(copy, 'postgres'))
+    rmSync(handOverNote(copy), { force: true })
+    // A link or a pointer may lead to another disk, which the service must not share with the trial.
+    for (const [name, source] of Object.entries({ postgres: place.folder, 'postgres/data': place.data })) {
+      const target = join(copy, name)
+      if (!lstatSync(target).isSymbolicLink() && (name !== 'postgres' || source === place.home)) continue
+      rmSync(target, { recursive: true })
+      run('cp', '--archive', realpathSync(source), target)
     }
     await fitDatabase({ ...options, write: () => {} }, copy)
     for (const former of globSync(join(copy, 'postgres/data.[0-9]*'))) rmSync(former, { recursive: true })
@@ -61,7 +87,6 @@ export async function takeOver(options: CoordinatorOptions, trial: string | unde
     rmSync(copy, { recursive: true, force: true })
     await release()
   }
-  return []
 }
 
 async function stopTrial({ runtime, write }: CoordinatorOptions, dataDir: string): Promise<void> {

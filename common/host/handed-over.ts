@@ -12,6 +12,7 @@ export function refuseIfHandedOver(dataDir: string): void {
   throw new MailscoutError(
     'CONFIG_INVALID',
     'This installation now runs as the service "mailscout", and a second copy would alert too. To sign in, ' +
-      `run "sudo mailscout sign-in". For a new trial, delete ${dataDir}, or set another DATA_DIR.`,
+      `run "sudo mailscout sign-in". If the service lacks this data, run "sudo mailscout setup --from ` +
+      `${dataDir}". For a new trial, set another DATA_DIR.`,
   )
 }

@@ -61,5 +61,18 @@ export default (release: Release) => {
         await hasHistory(machine, history)
         assert.match(machine.run('mailscout setup'), /setup --from \/home\/anna/)
       })
+
+      await t.test('a service without a folder takes a trial whose database is behind a link', async () => {
+        const trial = '/home/anna/.local/share/mailscout/coordinator'
+        machine.run(
+          `systemctl stop mailscout; rm -r /var/lib/mailscout; kill $(cut -d ' ' -f 1 ${trial}/postgres/supervisor)`,
+        )
+        await machine.until(`test ! -e ${trial}/postgres/supervisor`)
+        machine.run(as(`mv ${trial}/postgres ~/disk; ln -s ~/disk ${trial}/postgres`))
+        for (const from of ['', `--from ${trial}`]) {
+          assert.match(machine.run(as(`sudo mailscout setup ${from}`)), /Copying the trial/)
+          await whenReady(machine)
+        }
+      })
     })
 }
