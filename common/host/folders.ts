@@ -37,6 +37,15 @@ export async function requireWritable(folder: string, use: FolderUse, mode = 0o7
     if (!isSystemError(error, 'EACCES'))
       throw new FolderError(`Cannot use ${path}: ${systemReason(error)}`, [])
   }
+  // Process 1 is a container's, whose paths and user names mean nothing on the host.
+  if (process.pid === 1 && use !== 'spool') {
+    const id = process.getuid?.()
+    throw new FolderError(
+      `The user id ${id} may not write to ${folder}. For the host's folder that is mounted there, run ` +
+        `"sudo chown -R ${id} FOLDER" on the host. In Kubernetes, set fsGroup`,
+      [],
+    )
+  }
   const user = userName()
   throw explain({ folder, use, user, unit: sandbox.unit, restriction, isOurs: await isOurs(folder) })
 }

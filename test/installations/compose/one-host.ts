@@ -31,8 +31,8 @@ const startServer = () => sh(`docker exec -d ${server} mailscout responder sink 
 /** The container comes back without the server, and so refuses connections. */
 const stopServer = () => sh(`docker restart -t 0 ${server}`)
 
-async function run(from: string): Promise<void> {
-  await sh(`docker run -d --name ${name} --stop-timeout 25 -p 127.0.0.1:${port}:8080 -v ${name}:/data \
+async function run(from: string, options = ''): Promise<void> {
+  await sh(`docker run -d --name ${name} ${options} --stop-timeout 25 -p 127.0.0.1:${port}:8080 -v ${name}:/data \
     --network ${prefix} --dns 127.0.0.1 -e MAILSCOUT_NTP=off -e MAILSCOUT_OPERATOR_KEY=${key} \
     -e MAILSCOUT_TRIAL=on -e MAILSCOUT_ALLOW_TARGETS=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16 ${from}`)
   await soon('the probe', async () => (await api.get<List>('/v1/probes')).data[0]?.state === 'connected')
@@ -83,3 +83,16 @@ for (const [title, first, change, expected] of [
     assert.match(await sh(`docker exec ${name} mailscout sign-in`), /http:/)
     await soon('health', () => sh(`docker inspect -f '{{.State.Health.Status}}' ${name} | grep -x healthy`))
   })
+
+test('it starts under a user id without a name, and again after its volume was opened to a group', async (context) => {
+  context.after(() => sh(`docker rm -f ${name}; docker volume rm ${name}`))
+  await run(image, '--user 1026')
+  const before = await api.get<{ root_key: string }>('/v1/me')
+  // What Kubernetes does for `fsGroup: 2000`.
+  const open = 'chgrp -Rh 2000 /data; chmod -R g+rwX /data; find /data -type d -exec chmod g+s {} +'
+  await sh(`docker stop ${name}; docker rm ${name}
+    docker run --rm --user 0 --network none -v ${name}:/data ${image} sh -ec '${open}'`)
+  await run(image, '--user 1026 --group-add 2000')
+  assert.equal((await api.get<{ root_key: string }>('/v1/me')).root_key, before.root_key)
+  assert.match(await sh(`docker exec ${name} mailscout sign-in`), /http:/)
+})
