@@ -21,7 +21,8 @@ await runProcess({ isCommand: false }, async (prepare) => {
   const running = await startCoordinator({
     ...options,
     onStep: (step) => options.write(`  ${stepTexts[step]} …\n`),
-    oneHost: { probe, isInteractive: process.stdout.isTTY === true },
+    oneHost: { probe },
+    isInteractive: process.stdout.isTTY === true,
   })
   if (config.https === null) options.write(greeting(config, running))
   else options.write(`  monitoring, and setting up HTTPS for ${config.https.name} …\n`)

@@ -36,6 +36,7 @@ import { startHangWatch } from './process/hangs/watch.ts'
 import { startHeartbeat } from './process/heartbeat.ts'
 import { OwnHttps } from './process/https/own-https.ts'
 import { GatewayReach } from './process/self-monitoring/gateway-reach.ts'
+import { stopNotice } from './process/self-monitoring/stop-notice.ts'
 import { startWatchdog, type Watchdog } from './process/self-monitoring/watchdog.ts'
 import { serve, setupOf } from './process/serving.ts'
 import { startWorkerPools } from './process/worker-pool/start.ts'
@@ -77,8 +78,10 @@ export type CoordinatorOptions = {
   ownsProcess?: boolean
   /** Told of each step of the start that may take a while. */
   onStep?: (step: StartStep) => void
-  /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
-  oneHost?: { probe: ProbeHost; isInteractive: boolean }
+  /** The output goes to a person, not to a persistent log. */
+  isInteractive?: boolean
+  /** For `mailscout serve`. */
+  oneHost?: { probe: ProbeHost }
 }
 
 const startPauseMs = 500
@@ -214,6 +217,7 @@ async function startOnce(
     const secretKeys = options.keyFollower.read
     const database = await source.open({ waitMs: databaseWaitMs })
     stops.push(() => database.close())
+    if (options.isInteractive) stops.push(async () => options.write(await stopNotice(database.system)))
     const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
     if (keys.lost) logger.error(`${lostKeyText(keys.lost)} ${keys.lost.advice}`)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
@@ -320,11 +324,11 @@ async function ensureBasics(context: DatabaseContext, { config, write }: Coordin
  * Returns the token of a sign-in link, whose key replaces a printed operator's key. After the first sign-in,
  * no link is written to a log, because access to the log must not grant operator access.
  */
-async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOptions): Promise<string | null> {
-  if (oneHost === undefined) return null
+async function setUpOneHost(context: ManageContext, options: CoordinatorOptions): Promise<string | null> {
+  if (options.oneHost === undefined) return null
   return await context.database.system.begin(async (sql) => {
     await setUpFirstStart({ ...context, sql })
-    const isWanted = oneHost.isInteractive || !(await hasOperatorSignedIn(sql))
+    const isWanted = options.isInteractive || !(await hasOperatorSignedIn(sql))
     return isWanted ? await createStartupLink(sql, context.runtime) : null
   })
 }

@@ -351,6 +351,7 @@ create table dead_host_alerts (
   claimed_until timestamptz,
   failures int not null default 0,
   problem text,
+  silent_since timestamptz,
   primary key (customer_id, id),
   foreign key (customer_id, id) references secrets(customer_id, id) on delete cascade
 );

@@ -222,6 +222,7 @@ export type Tables = {
     claimed_until: number | null
     failures: number
     problem: string | null
+    silent_since: number | null
   }
   destination_states: {
     customer_id: string | null

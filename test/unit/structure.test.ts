@@ -324,6 +324,7 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
     'coordinator/flow/notifications/write-notifications.ts',
     // It is over when it is told.
     'coordinator/flow/operations/absence.ts',
+    'coordinator/flow/operations/dead-host.ts',
     'coordinator/flow/warnings/send.ts',
     'coordinator/flow/warnings/summaries.ts',
     'coordinator/store/notifications/outbox.ts',

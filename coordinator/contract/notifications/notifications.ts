@@ -31,7 +31,7 @@ export const Notification = Type.Object({
       'was detected, or whose alert may not have arrived. For the operator only: `fleet` and `fleet_over` ' +
       '(mass outage, and its end during the hold), `blind` and `blind_resolved` ' +
       '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance), ' +
-      '`absence` (Mailscout did not run)',
+      '`absence` (Mailscout did not run, or is heard again after its dead-host alert)',
     'down',
   ),
   ending: field(

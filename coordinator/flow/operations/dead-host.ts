@@ -31,11 +31,15 @@ import {
   type DeadHostRow,
   forgetDeadHostAlerts,
   hasJustPushed,
+  hasReportedAbsence,
   listDeadHostAlerts,
   lockDeadHostAlerts,
   saveDeadHostAlert,
 } from '../../store/operations/dead-host.ts'
+import { inTransaction, type Transaction } from '../context.ts'
+import { operatorsOf } from '../notifications/operators.ts'
 import type { ChannelContext } from '../notifications/read-destination.ts'
+import { writeNotifications } from '../notifications/write-notifications.ts'
 import type { Job } from '../queues/jobs.ts'
 
 /** `canAlert`: this coordinator could send alerts now. */
@@ -106,7 +110,12 @@ async function plan({ settings, secretKeys, delayMs, canAlert }: Context, sql: S
     const to = current?.destination ?? stored
     return step === null ? [] : { step, to, row: { ...row, address: current?.address ?? row.address } }
   })
-  return { missing: [...missing.values()], steps, timing }
+  const silentSince = (address: string) => {
+    const fired = rows.findLast((row) => row.address === address && hasFired(row, timing.nowMs))
+    return fired?.due_at ? fired.due_at - delayMs : null
+  }
+  const successors = [...missing.values()].map((one) => ({ ...one, silent_since: silentSince(one.address) }))
+  return { missing: successors, steps, timing }
 }
 
 /** Commits before any request is made, so that a crash leaves no message of which the database is unaware. */
@@ -114,8 +123,8 @@ async function claim(context: Context, sql: Sql): Promise<Attempt[]> {
   const seal = (id: string, to: Destination) =>
     context.secretKeys().encrypt({ customer_id: teamId, id }, JSON.stringify(to))
   await lockDeadHostAlerts(sql)
-  for (const { address, destination } of (await plan(context, sql)).missing)
-    await addDeadHostAlert(sql, address, seal(uuidv7(context.runtime), destination))
+  for (const one of (await plan(context, sql)).missing)
+    await addDeadHostAlert(sql, one, seal(uuidv7(context.runtime), one.destination))
   const { steps, timing } = await plan(context, sql)
   const attempts: Attempt[] = []
   for (const { step, to, row } of steps) {
@@ -135,11 +144,24 @@ async function carryOut(context: Context, attempt: Attempt): Promise<void> {
   const { database, logger, delayMs } = context
   const { step, before, claimed } = attempt
   const outcome = await request(context, attempt)
-  const state = afterAttempt(before, claimed, outcome, { nowMs: await database.nowMs(), delayMs })
-  await saveDeadHostAlert(database.system, { ...claimed, ...state })
+  const nowMs = await database.nowMs()
+  const row = { ...claimed, ...afterAttempt(before, claimed, outcome, { nowMs, delayMs }) }
+  await inTransaction(context, async (tx) => {
+    const isHeard = outcome.effect === 'scheduled'
+    if (isHeard) await endSilence(tx, row, nowMs)
+    await saveDeadHostAlert(tx.sql, isHeard ? { ...row, silent_since: null } : row)
+  })
   const { problem } = outcome
   if (problem !== null && problem !== before.problem)
     logger.warn({ address: before.address, problem }, `could not ${step} the dead-host alert`)
+}
+
+/** A host that had only lost its network was never absent, so nothing else takes the alarm back. */
+async function endSilence(tx: Transaction, { address, silent_since }: DeadHostRow, until_ms: number) {
+  if (silent_since === null || (await hasReportedAbsence(tx.sql, silent_since))) return
+  const alert = { type: 'self_up', host: hostname(), since_ms: silent_since, until_ms } as const
+  const to = operatorsOf(tx).filter((one) => one.address === address)
+  await writeNotifications(tx, { customer_id: null, id: null }, { kind: 'absence', alert }, to)
 }
 
 async function request(context: Context, { step, to, before }: Attempt): Promise<DeadHostOutcome> {

@@ -22,6 +22,8 @@ create table dead_host_alerts (
   claimed_until timestamptz,
   failures int not null default 0,
   problem text,
+  -- When the message before it, which has fired, was last postponed. Null once that silence has been ended.
+  silent_since timestamptz,
   primary key (customer_id, id),
   foreign key (customer_id, id) references secrets (customer_id, id) on delete cascade
 );

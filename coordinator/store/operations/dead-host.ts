@@ -6,7 +6,7 @@ import type { Sql } from '../db/connection.ts'
 import { deleteSecrets, type EncryptedSecret, insertSecret } from '../monitors/secrets.ts'
 
 /** `address` is the destination's mask. */
-export type DeadHostRow = DeadHostState & EncryptedSecret & { address: string }
+export type DeadHostRow = DeadHostState & EncryptedSecret & { address: string; silent_since: number | null }
 
 /** Held until the transaction ends. Not a row lock, because there may be no row yet. */
 export async function lockDeadHostAlerts(sql: Sql): Promise<void> {
@@ -22,19 +22,23 @@ export async function listIfMigrated(sql: Sql): Promise<DeadHostRow[]> {
   return found.length === 0 ? [] : await listDeadHostAlerts(sql)
 }
 
-export async function addDeadHostAlert(sql: Sql, address: string, secret: EncryptedSecret): Promise<void> {
+export async function addDeadHostAlert(
+  sql: Sql,
+  { address, silent_since }: Pick<DeadHostRow, 'address' | 'silent_since'>,
+  secret: EncryptedSecret,
+): Promise<void> {
   await ensureTeamRow(sql)
   await insertSecret(sql, secret)
   await sql`
-    insert into dead_host_alerts (customer_id, id, address, next_at)
-    values (${teamId}, ${secret.id}, ${address}, now())`
+    insert into dead_host_alerts (customer_id, id, address, silent_since, next_at)
+    values (${teamId}, ${secret.id}, ${address}, ${silent_since}, now())`
 }
 
 export async function saveDeadHostAlert(sql: Sql, row: DeadHostRow): Promise<void> {
   await sql`
     update dead_host_alerts set address = ${row.address}, due_at = ${row.due_at},
       held_until = ${row.held_until}, next_at = ${row.next_at}, claimed_until = ${row.claimed_until},
-      failures = ${row.failures}, problem = ${row.problem}
+      failures = ${row.failures}, problem = ${row.problem}, silent_since = ${row.silent_since}
     where customer_id = ${teamId} and id = ${row.id}`
 }
 
@@ -53,5 +57,11 @@ export async function bringForward(sql: Sql, address: string): Promise<void> {
 export async function hasJustPushed(sql: Sql): Promise<boolean> {
   const found = await sql`
     select from pages where accepted_at > now() - interval '2 minutes' and channel = 'ntfy' limit 1`
+  return found.length > 0
+}
+
+export async function hasReportedAbsence(sql: Sql, sinceMs: number): Promise<boolean> {
+  const found = await sql`
+    select from pages where recipient = 'operator' and created_at > ${sinceMs} and facts->>'type' = 'absence'`
   return found.length > 0
 }

@@ -33,8 +33,17 @@ test.skipIf(!ntfyPath)('of a stop of ten minutes somebody hears, then and afterw
     MAILSCOUT_OPERATOR_KEY: operatorKey,
     MAILSCOUT_DEAD_HOST_S: '10',
   })
+  const printed: string[] = []
+  const write = (text: string) => void printed.push(text)
   async function start() {
-    const running = await startCoordinator({ config, runtime, logger, write() {}, onFatal() {} })
+    const running = await startCoordinator({
+      config,
+      runtime,
+      logger,
+      write,
+      onFatal() {},
+      isInteractive: true,
+    })
     onTestFinished(running.stop)
     return running
   }
@@ -49,6 +58,7 @@ test.skipIf(!ntfyPath)('of a stop of ten minutes somebody hears, then and afterw
   })
   await expect.poll(deadHostIds, { timeout: patienceMs, interval: 500 }).toHaveLength(1)
   await first.stop()
+  expect(printed.join('')).toMatch(/ntfy reports this stop in 1 min.*mailscout cancel-dead-host-alert/s)
   expect(await ntfy.pushed('ops', /^MAILSCOUT DOWN: .* is silent$/)).toMatchObject({
     priority: 5,
     message: expect.stringContaining('Mailscout has been silent since'),

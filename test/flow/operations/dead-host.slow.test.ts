@@ -154,6 +154,27 @@ describe.skipIf(ntfyPath === undefined)('with ntfy', () => {
     expect([await held('ops', small), await spent(small)]).toEqual([[], 9])
   })
 
+  test('if it has fired while Mailscout ran, an all-clear follows once the server is reached again', async () => {
+    onTestFinished(async () => void (await api.admin`delete from pages`))
+    const fire = async () => {
+      await api.admin`update dead_host_alerts set due_at = now(), held_until = now()`
+      await run({ canAlert: false })
+    }
+    const written = async () => (await api.admin`select text from pages`).map(({ text }) => text)
+    await use(ntfy.urlOf('cut-off'))
+    await fire()
+    expect(await written()).toEqual([])
+    await run()
+    await makeDue().then(() => run())
+    expect(await written()).toEqual([expect.stringContaining('MAILSCOUT UP')])
+
+    // After a stop, MAILSCOUT WAS DOWN has said so.
+    await fire()
+    await api.admin`update pages set facts = '{"type": "absence"}'`
+    await run()
+    expect(await written()).toHaveLength(1)
+  })
+
   test('an old server publishes nothing, and readiness says why each server does not count', async () => {
     const published: unknown[] = []
     // ntfy 2.15 publishes what is posted to its root or to a topic, and knows no path below a topic.
