@@ -240,7 +240,7 @@ test('only an administrator of the operator can erase', async () => {
 const deletedWithTheCustomer = `accounts aggregate_reports contact_methods contacts customer_actions
   domain_changes domain_registrations domain_requests escalation_policies mail_systems monitor_states
   report_days report_domains reporters schedules status_pages status_updates`
-const deletedWithItsSecret = 'former_destinations'
+const deletedWithItsSecret = 'dead_host_alerts former_destinations'
 const keptAsTheManualSays = `failed_items reported_tests server_windows skipped_messages`
 const withoutCustomersNames = `branding erasures fleet probe_certificates probe_figures probe_hours probe_mail
   probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys

@@ -14,7 +14,7 @@ export const httpsFailing = fault<InstallationEvidence>({
     const { brief, remedy } = problemWords(https.name, problem)
     return [
       {
-        name: 'HTTPS',
+        name: 'Public URL',
         text: findingText(https, now_ms),
         brief: { forms: [`${stateText(https, now_ms)}. ${brief}`, brief] },
         advice: remedy,
