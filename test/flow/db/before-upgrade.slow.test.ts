@@ -137,6 +137,7 @@ test('after five minutes the migrations go ahead, and no file is left', async ()
   release(2)
   const runtime = new FakeRuntime()
   const [starting] = await admin.begin(async (sql) => {
+    await sql`set local idle_in_transaction_session_timeout = 0`
     await sql`lock table monitors`
     const starting = start(runtime)
     await expect.poll(files, { timeout: patienceMs }).toEqual([expect.stringMatching(/unfinished$/)])
