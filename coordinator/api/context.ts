@@ -19,6 +19,7 @@ import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 import type { CurrentBranding } from './settings/current-branding.ts'
+import type { SmallRequestIf } from './small-requests.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe and backups. */
 export type Setup = SetupFacts & {
@@ -65,6 +66,8 @@ declare module 'fastify' {
     needs?: Needs
     /** Its work grows with a customer's data, so it runs in a worker. List it in heavy-resources.ts. */
     heavy?: true
+    /** When a request to a heavy route needs no worker. Only for routes that read. */
+    smallIf?: SmallRequestIf
     /** The body is a whole file, and the route limits the size of its parts itself. */
     takesFile?: true
     /** This body field holds a file as text, and the route limits its size itself. */

@@ -1,20 +1,23 @@
 /**
  * Forwards authenticated requests for routes with `heavy: true` to a worker process, unparsed. A route's
- * `onRequest` hooks run in this process, and the rest of it in the worker (heavy-routes.ts).
+ * `onRequest` hooks run in this process, and the rest of it in the worker (heavy-routes.ts). A request that
+ * is small by its route's `smallIf` is not forwarded.
  */
 import type { Readable } from 'node:stream'
 import { errorCodes, type FastifyRequest } from 'fastify'
-import type { HeavyWork } from '../flow/heavy-work.ts'
-import type { ApiServer } from './context.ts'
+import { isSmall } from '../flow/small-work.ts'
+import type { ApiServer, RouteContext } from './context.ts'
 import { type Forwarded, requestTask } from './heavy-routes.ts'
 
 /** These headers apply only to the worker's response, and are not forwarded. */
 const ownHeaders = ['connection', 'content-length', 'date', 'transfer-encoding']
 
-export function forwardHeavyRoutes(app: ApiServer, heavyWork: HeavyWork): void {
+export function forwardHeavyRoutes(app: ApiServer, { database, heavyWork }: RouteContext): void {
   app.addHook('preParsing', async (request, reply, payload) => {
     const { config, url, bodyLimit } = request.routeOptions
     if (!config.heavy) return payload
+    const smallIf = config.smallIf?.(request)
+    if (smallIf && (await isSmall(database, smallIf))) return payload
     if (Number(request.headers['content-length']) > bodyLimit)
       throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE()
     const leaving = new AbortController()

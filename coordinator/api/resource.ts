@@ -9,12 +9,14 @@ import { found } from '../manage/errors.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import { lockRow } from '../store/db/lock-row.ts'
+import type { RowsMax } from '../store/operations/size.ts'
 import type { Tables } from '../store/tables.ts'
 import type { Needs } from './access/auth.ts'
 import { change } from './change.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from './context.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import { requireMatch } from './etag.ts'
+import { listsAtMost } from './small-requests.ts'
 
 type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
 
@@ -43,6 +45,8 @@ type Operation = {
   description?: string
   needs?: Needs
   heavy?: true
+  /** For a heavy list: up to this size of its owner, it needs no worker. */
+  smallUpTo?: RowsMax
 }
 type Route = Operation & {
   operationId: string
@@ -73,7 +77,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   function route<Body = unknown, Query = unknown>(
     method: HTTPMethods,
     tail: string,
-    { needs, heavy, conditional, ...schema }: Route,
+    { needs, heavy, smallUpTo, conditional, ...schema }: Route,
     handler: (request: Request<Body, Query>, reply: FastifyReply) => Promise<unknown>,
   ): void {
     app.route({
@@ -82,6 +86,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
       config: {
         needs: needs ?? (method === 'GET' ? 'read' : ofOperator ? 'operator' : 'write'),
         ...(heavy && { heavy }),
+        ...(smallUpTo && { smallIf: listsAtMost(smallUpTo) }),
         ...(conditional && { conditional }),
       },
       schema: { tags: [path], ...(tail === '' ? {} : { params: IdParameter }), ...schema },

@@ -167,7 +167,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   app.addHook('onClose', await context.branding.follow())
   for (const { serveFirst } of features) await serveFirst?.(app, context)
   refuseUnknownRoutes(app)
-  forwardHeavyRoutes(app, options.heavyWork)
+  forwardHeavyRoutes(app, context)
   addSecurityHeaders(app)
   refusePlainHttp(app, { trustedProxies, allowHttpFrom }, runtime)
   measure(app, options.registry)

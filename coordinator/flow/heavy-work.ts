@@ -5,7 +5,9 @@
 
 import type { ReadSecretKeys } from '../settings/keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../settings/keys/signing-keys.ts'
+import type { Whose } from '../store/db/listing.ts'
 import type { Replica } from '../store/db/replica.ts'
+import type { RowsMax } from '../store/operations/size.ts'
 import type { DatabaseContext } from './context.ts'
 import type { SetupFacts } from './monitors/installation.ts'
 
@@ -23,6 +25,9 @@ export type Task<Input, Output> = {
   run: (context: TaskContext, input: Input) => Promise<Output>
 }
 
+/** The work is small if this customer, or the installation, has no more rows than this. */
+export type SmallIf = { whose: Whose; rowsMax: RowsMax }
+
 export type Turn = {
   /** The key for sharing the workers fairly: a customer's id, or a name for work that has no customer. */
   owner: string
@@ -30,6 +35,8 @@ export type Turn = {
   name: string
   /** Removes the task from the queue. It does not stop a task that has started. */
   signal?: AbortSignal
+  /** Small work needs no worker (small-work.ts). */
+  smallIf?: SmallIf | undefined
 }
 
 export type HeavyWork = {

@@ -1,5 +1,6 @@
 import { NewPolicy, Policy, PolicyChange } from '../../contract/alerting/escalation-policies.ts'
 import { emailOnlyNotice } from '../../core/alerting/email-only.ts'
+import { smallSizes } from '../../flow/small-work.ts'
 import { changePolicy, createPolicy, removePolicy } from '../../manage/alerting/escalation-policies.ts'
 import {
   findEscalationPolicy,
@@ -26,7 +27,10 @@ export function registerEscalationPolicies(app: ApiServer, context: RouteContext
       ({ reach, ...row }: ShownPolicyRow) =>
         withEtag(PolicyChange, { ...row, notice: emailOnlyNotice(reach) }),
   })
-  routes.list({ summary: 'List escalation policies', heavy: true }, listEscalationPolicies)
+  routes.list(
+    { summary: 'List escalation policies', heavy: true, smallUpTo: smallSizes.policies },
+    listEscalationPolicies,
+  )
   routes.show({ summary: 'Show an escalation policy' }, findEscalationPolicy)
   const description = 'It alerts nobody until a monitor uses it as its `escalation_policy_id`.'
   routes.create({ summary: 'Create an escalation policy', description, body: NewPolicy }, createPolicy)

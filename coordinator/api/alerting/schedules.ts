@@ -11,6 +11,7 @@ import {
 } from '../../contract/alerting/schedules.ts'
 import { query } from '../../contract/schemas.ts'
 import { nowAndNext, type Shift as OnCallShift, shiftsIn } from '../../core/alerting/on-call/shifts.ts'
+import { smallSizes } from '../../flow/small-work.ts'
 import {
   addOverride,
   changeFeed,
@@ -66,7 +67,10 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     stored: { table: 'schedules', find: findSchedule },
     view: () => showSchedule,
   })
-  routes.list({ summary: 'List on-call schedules', heavy: true }, listSchedules)
+  routes.list(
+    { summary: 'List on-call schedules', heavy: true, smallUpTo: smallSizes.schedules },
+    listSchedules,
+  )
   routes.show({ summary: 'Show a schedule, with who is on call now and next' }, findSchedule)
   const description = 'It alerts nobody until a step of an escalation policy has it in `schedule_ids`.'
   routes.create({ summary: 'Create an on-call schedule', description, body: NewSchedule }, createSchedule)

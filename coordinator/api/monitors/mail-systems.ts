@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { MailSystem, NewSystem, SystemName } from '../../contract/monitors/mail-systems.ts'
 import { nameSchemas } from '../../contract/names.ts'
 import { field, Name, OwnedListQuery, partial, query } from '../../contract/schemas.ts'
+import { smallSizes } from '../../flow/small-work.ts'
 import {
   changeMailSystem,
   createMailSystem,
@@ -57,6 +58,7 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
       summary: 'List mail systems with their monitors',
       description: listed,
       heavy: true,
+      smallUpTo: smallSizes.monitors,
       querystring: SystemQuery,
     },
     async (sql, whose, paging, { name }) => {

@@ -1,13 +1,13 @@
 /** Reports whether an outage would result in a delivered alert. */
 import { Readiness } from '../../contract/operations/readiness.ts'
-import { readOwnReadiness } from '../../flow/operations/readiness.ts'
+import { readOwnReadiness, smallReadiness } from '../../flow/operations/readiness.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 
 export function registerReadiness(app: ApiServer, context: RouteContext): void {
   app.get(
     '/readiness',
     {
-      config: { needs: 'operator', heavy: true },
+      config: { needs: 'operator', heavy: true, smallIf: () => smallReadiness },
       schema: {
         tags: ['readiness'],
         operationId: 'getReadiness',

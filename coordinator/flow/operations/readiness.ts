@@ -11,6 +11,7 @@ import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { failingPartsOf } from '../queues/failing-parts.ts'
+import { smallSizes } from '../small-work.ts'
 import { installationSources } from '../warnings/installation-sources.ts'
 import { readinessSources, ungrouped } from './readiness-sources.ts'
 import { readSources } from './sources.ts'
@@ -43,9 +44,11 @@ export async function readReadiness(context: ReadinessContext): Promise<Readines
 export const readOwnReadiness = (context: TaskContext): Promise<Readiness> =>
   readReadiness({ ...context, rootKey: context.keys.rootX })
 
+export const smallReadiness = { whose: null, rowsMax: smallSizes.readiness }
+
 export const readinessFrom = (heavyWork: HeavyWork): Promise<Readiness> =>
   heavyWork.run(
-    { owner: 'readiness', name: 'readiness' },
+    { owner: 'readiness', name: 'readiness', smallIf: smallReadiness },
     { module: import.meta.url, run: readOwnReadiness },
     () => null,
   )

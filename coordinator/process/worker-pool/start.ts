@@ -3,6 +3,7 @@ import type { CoordinatorConfig } from '../../config.ts'
 import { workerProcesses } from '../../core/operations/connection-budget.ts'
 import type { HeavyWork, TaskContext } from '../../flow/heavy-work.ts'
 import type { SetupFacts } from '../../flow/monitors/installation.ts'
+import { keepingSmallWork } from '../../flow/small-work.ts'
 import type { Stop } from '../../helpers/background.ts'
 import type { InstallationSettings } from '../../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
@@ -34,5 +35,6 @@ export function startWorkerPools(
   const start = () => new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })
   const shared = start()
   const forAlerts = start()
-  return { shared, forAlerts, stop: async () => void (await Promise.all([shared.stop(), forAlerts.stop()])) }
+  const stop = async () => void (await Promise.all([shared.stop(), forAlerts.stop()]))
+  return { shared: keepingSmallWork(context, shared), forAlerts, stop }
 }

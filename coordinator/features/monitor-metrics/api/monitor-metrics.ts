@@ -4,12 +4,14 @@ import { Registry } from '@prometheus-io/client'
 import { dayMs } from '../../../../common/durations.ts'
 import { MailscoutError } from '../../../../common/errors.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from '../../../api/context.ts'
+import { listsAtMost } from '../../../api/small-requests.ts'
 import { decisions } from '../../../contract/monitors/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../../contract/schemas.ts'
 import { teamId } from '../../../core/access/team.ts'
 import { certificatesOf, portOfTest } from '../../../core/monitors/certificates.ts'
 import { pluginStateOf, pluginStates } from '../../../core/monitors/plugin-state.ts'
 import { evaluationDelayS } from '../../../core/monitors/time-to-alert/detection-bound.ts'
+import { smallSizes } from '../../../flow/small-work.ts'
 import { databaseNowMs } from '../../../store/db/clock.ts'
 import { listDomains } from '../../../store/domains/domains.ts'
 import { readEvaluationLagS } from '../../../store/evaluation/evaluation-queue.ts'
@@ -41,7 +43,8 @@ export function registerMonitorMetrics(app: ApiServer, context: RouteContext): v
     querystring: query({ customer_id: OwnerFilter }),
     response: { 200: Metrics },
   }
-  app.get('/metrics', { config: { needs: 'read', heavy: true }, schema }, async (request, reply) => {
+  const config = { needs: 'read', heavy: true, smallIf: listsAtMost(smallSizes.monitors) } as const
+  app.get('/metrics', { config, schema }, async (request, reply) => {
     const whose = whoseList(request, request.query.customer_id)
     const [monitors, domains, nowMs] = await read(context, whose, async (sql) => [
       await readMeasuredMonitors(sql, whose, monitorsMax),

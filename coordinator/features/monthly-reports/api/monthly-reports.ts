@@ -1,15 +1,17 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { hourMs } from '../../../../common/durations.ts'
+import { dayMs, hourMs } from '../../../../common/durations.ts'
 import { type ApiServer, type RouteContext, read, readHistory } from '../../../api/context.ts'
 import { pageOf, pagingOf } from '../../../api/cursor.ts'
 import { RateLimited } from '../../../api/problem.ts'
 import { TokenBuckets } from '../../../api/rate-limit.ts'
+import { type SmallRequestIf, whoseData } from '../../../api/small-requests.ts'
 import { CustomerId, field, listOf, query } from '../../../contract/schemas.ts'
 import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../../core/time/days.ts'
 import type { TaskContext } from '../../../flow/heavy-work.ts'
+import { smallSizes } from '../../../flow/small-work.ts'
 import { fieldError, found } from '../../../manage/errors.ts'
-import type { Paging } from '../../../store/db/listing.ts'
+import type { Paging, Whose } from '../../../store/db/listing.ts'
 import { readBranding } from '../../../store/settings/branding.ts'
 import {
   type AskedDays,
@@ -34,6 +36,7 @@ const aheadMsMax = 14 * hourMs
 /** The time zone in which a day ends last. */
 const lastZone = 'Etc/GMT+12'
 const csvRowsAtOnce = 200
+const smallDaysMax = 35
 
 export function registerMonthlyReports(app: ApiServer, context: RouteContext): void {
   const rates = new TokenBuckets(customerRate)
@@ -52,8 +55,9 @@ export function registerMonthlyReports(app: ApiServer, context: RouteContext): v
     const days = daysOf(query, 'UTC', nowMs)
     // One task for each page, so that the CSV of any number of customers stays within the time limit.
     const task = { module: import.meta.url, run: usagePage }
+    const turn = { owner: 'operator', name: 'GET /v1/reports', smallIf: smallMonth(query, null, nowMs) }
     const pageAt: PageAt = (paging) =>
-      context.heavyWork.run({ owner: 'operator', name: 'GET /v1/reports' }, task, () => ({
+      context.heavyWork.run(turn, task, () => ({
         asked: { ...query },
         nowMs,
         paging,
@@ -79,7 +83,11 @@ export function registerMonthlyReports(app: ApiServer, context: RouteContext): v
     if (allowed?.taken === false)
       throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
   }
-  const config = { needs: 'read', heavy: true } as const
+  const smallIf: SmallRequestIf = (request) => {
+    const whose = whoseData(request, (request.params as { id: string }).id)
+    return smallMonth(request.query as AskedDays, whose, context.runtime.wallMs())
+  }
+  const config = { needs: 'read', heavy: true, smallIf } as const
   app.get('/reports/:id', { config, schema: ofOne, onRequest }, async (request, reply) => {
     const whose = request.identity.customer_id
     const { format, table = 'monitors' } = request.query
@@ -95,6 +103,13 @@ export function registerMonthlyReports(app: ApiServer, context: RouteContext): v
       return send(reply, pageHeaders, renderMonthlyReport(report, await readIts(readBranding)))
     return report
   })
+}
+
+/** The sizes are for about a month, and a range of days can be a year. */
+function smallMonth({ first_day, last_day }: AskedDays, whose: Whose, nowMs: number) {
+  const endMs = last_day === undefined ? nowMs : Date.parse(last_day)
+  const isShort = first_day === undefined || endMs - Date.parse(first_day) <= smallDaysMax * dayMs
+  return isShort ? { whose, rowsMax: smallSizes.uptime } : undefined
 }
 
 /** Bypasses the response schema, which describes only the JSON format. */

@@ -3,6 +3,7 @@
 import { errorMessage } from '../../../../common/errors.ts'
 import type { ApiContext } from '../../../api/context.ts'
 import type { File } from '../../../api/prepared-file.ts'
+import { smallSizes } from '../../../flow/small-work.ts'
 import { fileNames } from '../core/address.ts'
 import type { PageAddress } from '../store/pages.ts'
 import { Copies } from './copies.ts'
@@ -11,6 +12,9 @@ import { type Files, notFound, unavailable } from './files.ts'
 import { statusTask } from './read-status.ts'
 
 type Context = Pick<ApiContext, 'database' | 'runtime' | 'logger' | 'heavyWork' | 'branding'>
+
+/** By the size of the installation, because a visited page is read again and again. */
+const smallIf = { whose: null, rowsMax: smallSizes.uptime }
 
 type Site = {
   directory: Directory
@@ -23,7 +27,7 @@ export function createSite({ database, runtime, logger, heavyWork, branding }: C
     const page = directory.byId.get(id)
     if (page === undefined) return null
     try {
-      const turn = { owner: page.customer_id, name: 'status page' }
+      const turn = { owner: page.customer_id, name: 'status page', smallIf }
       return await heavyWork.run(turn, statusTask, () => ({ page, branding: branding.stored }))
     } catch (error) {
       logger.warn({ status_page_id: id, reason: errorMessage(error) }, 'could not read a status page')
