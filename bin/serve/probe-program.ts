@@ -4,6 +4,7 @@
  */
 
 import { rmSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { errorMessage } from '../../common/errors.ts'
 import { isSystemError } from '../../common/host/failure.ts'
 import { beatMs } from '../../common/host/hangs.ts'
@@ -35,6 +36,8 @@ const ofProbe: OfProbe = {
       startProbe({ config, runtime, logger, signal: stopping.signal }),
     )
     await starting
+    // Node would save NODE_COMPILE_CACHE only at a normal exit, but this process is ended by a signal.
+    flushCompileCache()
   },
   async stop() {
     stopping.abort(new Error('The probe is stopping'))

@@ -1,4 +1,5 @@
 /** The lifecycle of a coordinator process: signals, unexpected errors and the exit status. */
+import { flushCompileCache } from 'node:module'
 import { setFlagsFromString } from 'node:v8'
 import { errorMessage } from '../../common/errors.ts'
 import { describeFailure } from '../../common/host/failure.ts'
@@ -85,6 +86,8 @@ export async function runProcess(
   try {
     running = await start(prepare)
     if (running === undefined) void end(0)
+    // Otherwise Node holds NODE_COMPILE_CACHE in memory until it exits, and a kill loses it.
+    else flushCompileCache()
   } catch (error) {
     fail(error)
   }

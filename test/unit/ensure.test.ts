@@ -93,6 +93,10 @@ test('the first command in a new checkout installs, builds, and runs on the pinn
     encoding: 'utf8',
     env: { PATH: `${join(root, 'bin')}:/usr/bin:/bin` },
   })
-  expect(stdout.split('\n').slice(1)).toEqual(['pinned 1 scripts/build.ts', 'pinned 2 main.ts two words', ''])
+  expect(stdout.split('\n').slice(1)).toEqual([
+    'pinned 2 scripts/build.ts --if-changed',
+    'pinned 2 main.ts two words',
+    '',
+  ])
   expect(status).toBe(7)
 })

@@ -1,0 +1,35 @@
+/** Tells whether `dist` was built from the files that a checkout has now. */
+import { hash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const sourceFolders = ['bin', 'common', 'coordinator', 'deploy', 'docs', 'probe', 'responder', 'scripts']
+/** At the top, only these are read. Users keep logs and settings there too. */
+const topSource = /\.md$|^package(-lock)?\.json$|^LICENSE$/
+const results = ['web/index.html', 'probe', 'mailscout-responder.cjs', 'install.sh']
+
+const stampOf = (root: string): string => join(root, 'dist/built-from')
+
+export function fingerprintOf(root: string): string {
+  const inFolders = sourceFolders
+    .filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+  const atTop = readdirSync(root).flatMap((name) => (topSource.test(name) ? join(root, name) : []))
+  const lines = [...inFolders, ...atTop].sort().map((path) => {
+    // Unlike the modification time, no copy or archive preserves this one.
+    const stats = statSync(path, { throwIfNoEntry: false })
+    return `${path} ${stats?.size} ${stats?.ctimeMs}`
+  })
+  return hash('sha256', lines.join('\n'))
+}
+
+export const isCurrent = (root: string, fingerprint: string): boolean =>
+  [stampOf(root), ...results.map((path) => join(root, 'dist', path))].every(existsSync) &&
+  readFileSync(stampOf(root), 'utf8') === fingerprint
+
+export function noteBuild(root: string, fingerprint: string): void {
+  mkdirSync(join(root, 'dist'), { recursive: true })
+  writeFileSync(stampOf(root), fingerprint)
+}
