@@ -63,7 +63,7 @@ export async function listDomainSummaries(
         bool_and(summary->>'message_dkim' = 'good') as is_signed
       from domain_monitors l where ${ofCustomer(sql, whose)} group by 1),
     placed as (
-      select d.id, d.name, t.place as monitor_place, t.failing_regions, least(
+      select d.customer_id, d.id, d.name, t.place as monitor_place, t.failing_regions, least(
         case when t.place < ${placeOfBad} then t.place end, l.place, ${placeOfChecks(sql, sql`d`)},
         case when ${hasBadRegistration(sql)} then ${placeOfBad}::int end,
         case when d.advised ? 'dkim' and l.is_signed is not true then ${placeOfBad + 2}::int end,
@@ -83,5 +83,7 @@ export async function listDomainSummaries(
         where l.domain_id = d.id)) as monitor_place,
       (select pass_rate from report_domains r where r.customer_id = d.customer_id and r.name = d.name)
         as pass_rate
-    from page join domains d using (id) order by page.place, page.name collate "C", page.id`
+    from page cross join lateral (
+      select * from domains where customer_id = page.customer_id and id = page.id offset 0) d
+    order by page.place, page.name collate "C", page.id`
 }

@@ -46,13 +46,16 @@ export async function readPasts(
     left join monitor_states s on (s.customer_id, s.monitor_id) = (m.customer_id, m.id)`
   if (monitors.length === 0) return new Map()
   const waitMs = Math.max(...monitors.map(resultWaitMs))
-  const { covered, exact_since_ms } = await readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs })
+  // Sent together, because waiting for each answer takes longer than most of these statements.
+  const [{ covered, exact_since_ms }, incidentsOf, runsOf, pendingOf, pausesOf, maintenanceOf] = await Promise.all([
+    readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs }),
+    incidentsBetween(sql, monitors, period).then(byMonitor),
+    failureRunsBetween(sql, monitors, period).then(byMonitor),
+    pendingAgain(sql, monitors).then(byMonitor),
+    pausesSince(sql, monitors, start_ms).then(byMonitor),
+    maintenance ?? readPastMaintenance(sql, monitors, period),
+  ])
   const coveredOf = byMonitor(covered)
-  const incidentsOf = byMonitor(await incidentsBetween(sql, monitors, period))
-  const runsOf = byMonitor(await failureRunsBetween(sql, monitors, period))
-  const pendingOf = byMonitor(await pendingAgain(sql, monitors))
-  const pausesOf = byMonitor(await pausesSince(sql, monitors, start_ms))
-  const maintenanceOf = maintenance ?? (await readPastMaintenance(sql, monitors, period))
   const pastOf = (monitor: Present): Past => ({
     incidents: incidentsOf(monitor).map((incident) => ({ ...incident, lost: monitor.lost })),
     untested: merged([

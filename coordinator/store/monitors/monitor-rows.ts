@@ -197,20 +197,17 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
       byMonitor.get(id)?.some(({ outcome }) => outcome !== null && !isPass(outcome)),
     ),
   )
-  const maintenanceOf = await readMaintenanceOf(sql, monitors)
-  const warnings = await observedWarnings(
-    sql,
-    monitors.map(({ id }) => id),
-  )
-  const routes = await routesOfMonitors(sql, monitors)
-  const steps = await stepsOfPolicies(sql, monitors)
   const teamSteps = await stepsOfTeam(sql, monitors)
-  const selfChecks = await newestSelfChecks(
-    sql,
-    rows.map(({ probe_id }) => probe_id),
-  )
-  const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
-  const running = await readRunningIds(sql, monitors)
+  // Sent together. The two readings above change the transaction's rights, so nothing may run beside them.
+  const [maintenanceOf, warnings, routes, steps, selfChecks, loads, running] = await Promise.all([
+    readMaintenanceOf(sql, monitors),
+    observedWarnings(sql, monitors.map(({ id }) => id)),
+    routesOfMonitors(sql, monitors),
+    stepsOfPolicies(sql, monitors),
+    newestSelfChecks(sql, rows.map(({ probe_id }) => probe_id)),
+    listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))]),
+    readRunningIds(sql, monitors),
+  ])
   return await mapInTurns(monitors, ({ reported_tests, ...monitor }) => ({
     ...monitor,
     running_tests: reported_tests.filter(({ id }) => running.has(id)),
