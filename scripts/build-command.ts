@@ -1,6 +1,6 @@
 /**
  * Bundles the package's `mailscout` command, and the plugins that run in its process. Finding and linking
- * their 150 modules would take Node longer than a test does. Other commands start a program of the tree.
+ * their 150 modules would take Node longer than a test does. Other commands start their own program.
  */
 import { dirname, join, relative } from 'node:path'
 import { build, type Plugin } from 'esbuild'
@@ -27,7 +27,7 @@ const leaveOtherEntries: Plugin = {
   },
 }
 
-/** Replaces the entries in the compiled tree `lib`. Their parts lie beside them, so that paths stay right. */
+/** Writes the entries to their places in `lib`. Their parts lie beside them, so that paths stay right. */
 export async function buildCommand(lib: string): Promise<void> {
   for (const entry of entries)
     await build({

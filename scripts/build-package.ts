@@ -1,14 +1,11 @@
-/**
- * Builds dist/lib for the installed package: the same tree compiled to JavaScript, because Node does not
- * strip types below node_modules.
- */
+/** Builds dist/lib for the installed package. It is JavaScript, because Node strips no types in node_modules. */
 
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { transform } from 'esbuild'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { buildCommand } from './build-command.ts'
 import { copyDependencies, root, serverFiles } from './build-dependencies.ts'
 import { buildProbe } from './build-probe.ts'
+import { buildPrograms } from './build-programs.ts'
 import { buildResponder } from './build-responder.ts'
 import { billOfMaterials } from './build-sbom.ts'
 import { buildWeb } from './build-web.ts'
@@ -16,16 +13,9 @@ import { buildWeb } from './build-web.ts'
 const lib = join(root, 'dist/lib')
 
 rmSync(lib, { recursive: true, force: true })
-for (const file of serverFiles) {
-  const target = join(lib, file.replace(/\.ts$/, '.js'))
-  mkdirSync(dirname(target), { recursive: true })
-  if (!file.endsWith('.ts')) cpSync(join(root, file), target)
-  else {
-    const { code } = await transform(readFileSync(join(root, file), 'utf8'), { loader: 'ts' })
-    // Rewrite `.ts` in imports and in the paths of spawned programs.
-    writeFileSync(target, code.replace(/("[\w./-]+)\.ts"/g, '$1.js"'))
-  }
-}
+for (const file of serverFiles) if (!file.endsWith('.ts')) cpSync(join(root, file), join(lib, file))
+// First, because the command's own bundles replace some of its files.
+await buildPrograms(lib)
 writeFileSync(join(lib, 'sbom.cdx.json'), await billOfMaterials())
 await Promise.all([
   copyDependencies(lib),

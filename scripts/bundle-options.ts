@@ -4,6 +4,10 @@ import type { BuildOptions, Plugin } from 'esbuild'
 import { version } from '../probe/version.ts'
 import { root } from './build-dependencies.ts'
 
+/** Where code names the file of a thread or program. After `dirname`, the path is relative to that code. */
+export const programPaths = /((?:dirname,|program:|main:|plugin =) ')([\w./-]+)\.ts'/g
+export const withCompiledPaths = (source: string): string => source.replace(programPaths, "$1$2.js'")
+
 const adapted: Plugin = {
   name: 'adapted',
   setup(bundler) {
@@ -19,9 +23,7 @@ const adapted: Plugin = {
       contents: `export const version = ${JSON.stringify(version)}`,
     }))
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8')
-        // The paths of threads and programs, which are compiled too.
-        .replace(/((?:dirname,|program:|plugin =) '[\w./-]+)\.ts'/g, "$1.js'")
+      contents: withCompiledPaths(readFileSync(path, 'utf8'))
         // A CommonJS package in a file of its own has only a default export, where Node also gives the names.
         .replace(/await import\('[\w@][^']*'\)/g, '$&.then((loaded) => ({ ...loaded.default, ...loaded }))'),
       loader: 'ts',

@@ -19,7 +19,7 @@ export type TaskContext = DatabaseContext & {
   replica?: Pick<Replica, 'problem' | 'asCustomer'> | undefined
 }
 
-/** `run` must be exported under its own name from `module`. Input and output are copied between processes. */
+/** `run` must be exported from `module`. Input and output are copied between processes. */
 export type Task<Input, Output> = {
   module: string
   run: (context: TaskContext, input: Input) => Promise<Output>

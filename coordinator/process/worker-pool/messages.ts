@@ -22,7 +22,8 @@ export type TaskMessage = {
   settings: WorkerSettings
   setup: SetupFacts
   module: string
-  exported: string
+  /** Of the function to run, which the module exports. */
+  name: string
   input: unknown
   /** By the wall clock, which both processes share. Nothing is committed after it. */
   deadlineMs: number

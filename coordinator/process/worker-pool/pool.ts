@@ -120,7 +120,7 @@ export class WorkerPool implements HeavyWork {
       settings,
       setup: setup(),
       module: task.module,
-      exported: task.run.name,
+      name: task.run.name,
       input,
       deadlineMs: runtime.wallMs() + timeoutMs,
     }

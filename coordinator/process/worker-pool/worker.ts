@@ -4,7 +4,7 @@ import { errorMessage } from '../../../common/errors.ts'
 import { markExpendable } from '../../../common/host/expendable.ts'
 import { createLogger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
-import type { TaskContext } from '../../flow/heavy-work.ts'
+import type { Task, TaskContext } from '../../flow/heavy-work.ts'
 import { detachedSettings } from '../../settings/detached.ts'
 import { secretKeysFrom } from '../../settings/keys/secret-keys.ts'
 import { isUnhandledDriverError } from '../../store/db/errors.ts'
@@ -40,7 +40,10 @@ export default async function runTask(message: TaskMessage): Promise<ResultMessa
     const [exports] = await Promise.all([import(message.module), settings.load(context.database.system)])
     // Node would save NODE_COMPILE_CACHE only at a normal exit, but a worker is ended by a signal.
     flushCompileCache()
-    return { output: await exports[message.exported](context, message.input), isLate, log: log.splice(0) }
+    // The package's bundler may have renamed the function, but not its export.
+    const run = Object.values<Task<unknown, unknown>['run'] | undefined>(exports).find((one) => one?.name === message.name)
+    if (run === undefined) throw new Error(`${message.module} does not export ${message.name}`)
+    return { output: await run(context, message.input), isLate, log: log.splice(0) }
   } catch (error) {
     const { code, stack = '' } = error as { code?: unknown; stack?: string }
     return { error: { code, message: errorMessage(error), stack }, isLate, log: log.splice(0) }
