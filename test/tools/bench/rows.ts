@@ -29,6 +29,7 @@ import { benchKnowSooner } from './unattended/know-sooner.ts'
 import { benchSoak } from './unattended/soak.ts'
 import { worstDayBenches } from './unattended/worst-day.ts'
 import { benchYear } from './unattended/year.ts'
+import { benchCheckoutWaits, benchWaits } from './waits/waits.ts'
 import { benchWorstCustomer } from './worst-customer.ts'
 
 /** Returns the rows, or the reason why they cannot be measured here. */
@@ -62,6 +63,8 @@ export const usual: Record<string, Bench> = {
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,
   'dev-loop': benchDevLoop,
+  waits: benchWaits,
+  'waits-checkout': benchCheckoutWaits,
   ...serviceBenches,
 }
 
