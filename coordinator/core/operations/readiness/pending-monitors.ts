@@ -1,4 +1,4 @@
-/** Monitors that have never passed a test. They alert nobody, and nothing else would say so. */
+/** Monitors that have never passed a test. They alert nobody, and their warning goes only to their policy. */
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 

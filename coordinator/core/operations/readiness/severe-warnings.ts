@@ -44,8 +44,8 @@ export function severeWarnings({ unwarned }: ReadinessFacts): ReadinessItem | nu
   const shown = item('severe_warnings', unwarned.is_chosen ? 'ok' : 'warning', finding, {
     consequence: 'A server could lose half of its mail, and nobody would be notified.',
     steps: [
-      step('In the policy, turn on “Severe warnings by SMS”, or give its first step a free channel.'),
-      step('“Send warnings” must not be “Never”, unless severe warnings escalate.'),
+      step('In the policy, set “Send warnings to step 1 by” to “Free channels, or else SMS if severe”.'),
+      step('With “Free channels only”, its first step needs a destination such as ntfy or e-mail.'),
     ],
     concerns: {
       count: unwarned.count,
