@@ -32,5 +32,5 @@ export const render = (): string =>
       ['labels of a monitor or customer', labelLimits.count],
       ['reference servers of the installation', referencesMax],
     ]),
-    `Of the tests that a reporter has reported, the newest ${amount(reportedTestsMax)} are kept.`,
+    `Mailscout keeps each reporter's findings for its latest ${amount(reportedTestsMax)} test messages.`,
   )

@@ -74,8 +74,9 @@ export const aboutMailscout: Record<Exclude<Keyword, keyof typeof aboutMail>, Ke
     getUp: 'If it has a code, or says that an alert is missing',
     sample: 'MAILSCOUT FAULT Probe fra-1: It is offline. 12 monitors lost their quorum. Ack Code K7QX',
     text: `A probe, the backup or [another part](../reference/warnings.md#faults) has stopped working.
-      **Incidents → Warnings** says what to do. A fault with a code leaves monitors without a status, and you
-      get it in place of their UNCONFIRMED or BLIND.
+      **Incidents → Warnings** says what to do. If the message has a code, the fault leaves some monitors
+      unconfirmed, so their outages could be missed. You then get only this message, and no UNCONFIRMED or
+      BLIND for those monitors.
       MAILSCOUT FAULT OVER follows a minute after the repair.`,
   },
   'MAILSCOUT FAULT OVER': { getUp: 'No', with: 'MAILSCOUT FAULT' },
@@ -92,8 +93,8 @@ export const aboutMailscout: Record<Exclude<Keyword, keyof typeof aboutMail>, Ke
   'MAILSCOUT WAS DOWN': {
     getUp: 'No',
     sample: 'MAILSCOUT WAS DOWN for 2 h 10 min from 03:12 UTC. 3 monitors went untested',
-    text: `Mailscout runs again after [more than five minutes](../operation/monitoring.md#after-an-absence) in
-      which it did not. If you did not stop it, look for the cause in the host's log.`,
+    text: `Mailscout was not running for [over five minutes](../operation/monitoring.md#after-an-absence),
+      and now runs again. If you did not stop it, look for the cause in the host's log.`,
   },
   'PROBE REJECTED': {
     getUp: 'No',

@@ -32,8 +32,8 @@ fail.`,
 or its account is missing or fails: fix the cause, and send a test message. The item also warns of a policy
 that alerts only by e-mail, because a mail outage can stop its own alert. Add another channel, such as ntfy.`,
   severe_warnings: `A [severe warning](../alerts/warnings.md#choose-who-gets-warnings), such as lost mail,
-would reach nobody under the named policy. Turn on **Severe warnings by SMS** there, or give the first step a
-free channel. If you chose to send no warnings, the item is only a suggestion.`,
+would reach nobody under the named policy. Choose **Free channels, or else SMS if severe** there, or give the
+first step a free channel. If you chose to send no warnings, the item is only a suggestion.`,
   sms_per_day: `A customer has got more SMS in 24 hours than its service level includes. Alerts are still
 sent, and [cost money](../alerts/sms.md#what-sms-cost). Find out why there are so many, or choose a service
 level with more SMS.`,

@@ -58,5 +58,5 @@ gives, or remove the list under **Settings**.`,
 [Google or Microsoft allows](mail-systems.md#provider-limits) for an account. Past its limit, a monitored
 mailbox looks like an outage, and a probe's account stops its tests. Mailscout
 [lengthens the intervals](../alerts/timing.md#sending-limits) that nobody has set, and the item also warns
-of that. Lengthen those that were set, or use an account with a higher limit.`,
+of that. Lengthen the intervals that you have set, or use an account with a higher limit.`,
 } satisfies Partial<Record<ReadinessId, string>>

@@ -126,7 +126,7 @@ const data: Described = {
   },
   MAILSCOUT_RETENTION_DAYS: {
     // A migration stores it, so no reader knows it.
-    default: '`90` on a new installation',
+    default: '`90`',
     meaning: '[how long results are kept](../operation/sizing.md)',
     values: `at least ${retentionDaysMin}, or \`forever\``,
   },

@@ -66,11 +66,11 @@ export const aboutDomains: Record<AboutDomain, HelpWithAdvice> = {
   },
   sender_failing: {
     means: `DMARC reports show that most mail of one of your own senders, or of one of its DKIM keys, has
-      failed within the last week. The sender must have passed at least 5 messages within 70 days, and must
-      now pass at most half as many as usual. Its failures must reach 5 messages, and half of what it sends on
-      a usual day. So a sender of 100 messages a day needs 50 failures. The warning
-      clears when most of a day's mail passes. Neither forged mail nor a new server that has never passed
-      opens it.`,
+      failed within the last week. All of this must be true: the sender passed at least 5 messages
+      within 70 days, it now passes at most half as many as usual, and at least 5 messages have failed. On
+      one day, the failures must also reach half of its usual volume, such as 50 of 100 messages a day.
+      The warning clears when most of a day's mail passes. Neither forged mail nor a new server that has
+      never passed opens it.`,
     todo: "Repair the sender's SPF or DKIM, as the warning says.",
   },
   tls_failing: {

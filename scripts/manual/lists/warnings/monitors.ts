@@ -58,7 +58,7 @@ export const aboutMonitors = {
     means: `A certificate has 21 days left. With a lifetime of up to 100 days, the warning opens at 12 days,
       or at a quarter of the lifetime if that is less. Its urgency rises at 3 days and on the last day,
       without another message. A self-signed certificate that the monitor does not verify gets no warning.
-      A mailbox check also watches its mailbox and its outgoing server, with probes of 0.9 or later.`,
+      A mailbox check also watches its mailbox and its outgoing server.`,
     todo: 'Renew the certificate. If the warning stays, some server has not loaded the new one.',
   },
   near_limit: {

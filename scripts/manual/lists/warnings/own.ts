@@ -76,11 +76,10 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
   },
   replica: { means: 'The coordinator cannot use the standby database for reading.' },
   account_certificate: {
-    means: `The certificate of a server that Mailscout logs in to [expires soon](#certificate_expires): that
-      of the account for alert e-mails, the forward mailbox, the DMARC mailbox, the mailbox or relay of a
-      probe of 0.9 or later, an SMS gateway with its own URL, or your own ntfy server among the operator's
-      destinations. It is read every 6 hours, without a login, unless verification is off or a proxy
-      is in the way.`,
+    means: `The certificate of a server that Mailscout logs in to [expires soon](#certificate_expires). This
+      covers the account for alert e-mails, the forward and DMARC mailboxes, a probe's mailbox and relay, an
+      SMS gateway with its own URL, and the operator's own ntfy server. Mailscout reads each certificate every
+      6 hours, without a login, unless verification is off or a proxy is in the way.`,
     todo: 'Renew the certificate, or ask whoever runs the server. The fault ends within 20 minutes of that.',
   },
   signing_certificate: {
@@ -90,15 +89,15 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
   },
   https: {
     means: `With a [host name](../operation/network.md#add-https), Mailscout cannot get its certificate or
-      open port 443. Or a renewal has failed for a tenth of the time that it has: 3 of the last 30 days, for a
-      certificate of 90.`,
+      open port 443. The fault also opens once renewals have failed for a tenth of the renewal period,
+      which is 3 days for a certificate of 90 days.`,
     todo: `Follow the fault's [remedy](../operation/network.md#if-there-is-no-certificate). Then run
       \`sudo mailscout sign-in\` to try again.`,
   },
   key_lost: {
     means: `A coordinator's \`root.pem\` or \`coordinator.pem\`
       [was missing](../operation/troubleshooting.md#a-file-or-folder-is-missing), and it made a new key.`,
-    todo: `Put the old key back with the command that the fault shows. To keep the new one, delete
+    todo: `Put the old key back with the command that the fault shows. To keep the new key, delete
       \`DATA_DIR/substitute-keys\`. Then restart.`,
   },
   report_mailbox: {

@@ -16,8 +16,9 @@ export const aboutReporters: Record<WarningKind<'reporter'>, HelpWithAdvice> = {
   provider_rejecting: {
     means: `A receiving provider rejected more of the server's real mail than it accepted, with at least 3
       recipients and 2 messages. That is measured over 30 minutes, or over the last 5 outcomes on a quiet
-      server. Unknown recipients and full mailboxes are left out. The warning clears when the provider accepts
-      four in five, or when at least two deliveries, and half of the recent ones, follow the last rejection.`,
+      server. Unknown recipients and full mailboxes are left out. The warning clears once the provider
+      accepts four of five recent messages. It also clears after a run of deliveries without a rejection. That
+      run must have at least two deliveries, and at least half of all recent deliveries.`,
     todo: 'Follow the warning, which names the record to repair or who can lift the block.',
   },
   sending_surge: {
