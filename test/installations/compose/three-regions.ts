@@ -164,7 +164,7 @@ test('a backup can be written to a folder of the host', async () => {
   await sh('test -s own/nightly')
 })
 
-/** The steps of docs/start/install.md. */
+/** The steps of docs/operation/backups.md. */
 test('a copy of an automatic backup restores history and probes onto new volumes', async (context) => {
   // One follows the first monitor.
   const setUpMs = Number(await sql(`select extract(epoch from time_of_id('${monitor}')) * 1000`))
