@@ -15,10 +15,13 @@ export type Diagnosis = Omit<ShownDiagnosis, 'source'>
 
 const useAccount = 'Send through an account with --via, or run the command on another machine.'
 
-const useFrom =
-  'Set --from to an address that may send from this machine. Its domain is also the HELO name. Or send ' +
-  'through an account with --via.'
-const curedByFrom: readonly (Topic | undefined)[] = ['helo', 'sender', 'authentication']
+const orAccount = 'Or send through an account with --via.'
+const useFrom = `Set --from to an address that may send from this machine. ${orAccount}`
+const remedies: Partial<Record<Topic, string>> = {
+  helo: `Set --helo to the name that this machine has in public DNS. ${orAccount}`,
+  sender: useFrom,
+  authentication: useFrom,
+}
 
 export function diagnoseFailure(
   { id, outcome, detail }: Delivery,
@@ -43,11 +46,11 @@ export function diagnoseFailure(
       reason: causeText({ ...facts, code: outcome === 'bounced' ? 'bounced' : 'refused' }),
       advice: 'The server does not know this address. Check its spelling, or create it.',
     })
-  const isAboutSender = curedByFrom.includes(rejectionTopicOf(detail.dsn_status, facts.response ?? ''))
+  const topic = rejectionTopicOf(detail.dsn_status, facts.response ?? '')
   if (outcome === 'blocked')
     return instead('UNKNOWN', {
       reason: `the server rejects this machine: ${facts.response}`,
-      advice: isAboutSender ? useFrom : useAccount,
+      advice: (topic && remedies[topic]) ?? useAccount,
     })
   if (outcome === 'deferred' && namesGreylisting(facts.response ?? ''))
     return instead('UNKNOWN', { advice: 'The server greylists this machine. Try again in five minutes.' })

@@ -7,7 +7,7 @@ import { createResolver } from '../../common/smtp/mx.ts'
 import { oneLine } from '../../common/typed.ts'
 import { exitCodes } from '../../probe/cli/diagnose.ts'
 import { formatJson } from '../../probe/cli/format.ts'
-import { defaultSender, loginFor, type Machine, ownPolicy } from '../../probe/cli/machine.ts'
+import { defaultSender, heloNameOf, loginFor, type Machine, ownPolicy } from '../../probe/cli/machine.ts'
 import { help, parseSendTestArguments, type SendTestArguments } from '../../probe/cli/send-test/arguments.ts'
 import { authenticationOf } from '../../probe/cli/send-test/authentication.ts'
 import { deliver } from '../../probe/cli/send-test/deliver.ts'
@@ -52,6 +52,7 @@ async function sendTest(
   const delivery = await deliver(args, {
     runtime,
     sender,
+    heloName: heloNameOf(args, machine),
     logins: await loginsFor(args, config, machine),
     resolver: createResolver(dnsServers, Math.min(dnsQueryMsMax, timeoutMs)),
     admit: (address, port) => checkTarget(address, port, policy),

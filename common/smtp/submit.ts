@@ -38,8 +38,8 @@ export async function submitMail(
 }
 
 /** For EHLO. Undefined unless it is fully qualified, because some servers reject other names. */
-export function machineName(): string | undefined {
-  const name = hostname().toLowerCase()
+export function machineName(given = hostname()): string | undefined {
+  const name = given.toLowerCase()
   return name.includes('.') && isHostName(name) ? name : undefined
 }
 

@@ -1,6 +1,7 @@
 /** Reads the command line of `mailscout check`. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
+import { isHostName } from '../../common/smtp/mx.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
 import { passwordAdvice, UsageError } from './usage.ts'
@@ -9,6 +10,7 @@ export type Thresholds = { timeoutMs: number; slowMs: number }
 export type Arguments = Thresholds & {
   target: string
   from: string | undefined
+  helo: string | undefined
   oneCertificate: boolean
   domain: DomainOptions | undefined
 }
@@ -18,6 +20,7 @@ const options = {
   timeout: { type: 'string' },
   slow: { type: 'string' },
   from: { type: 'string' },
+  helo: { type: 'string' },
   'one-certificate': { type: 'boolean' },
   ...domainOptions,
 } as const
@@ -32,6 +35,7 @@ export function parseArguments(args: readonly string[]): Arguments {
     timeoutMs: milliseconds('timeout', values.timeout ?? '10'),
     slowMs: milliseconds('slow', values.slow ?? '2'),
     from: values.from === undefined ? undefined : mailAddress('--from', String(values.from)),
+    helo: heloOption(values.helo),
     oneCertificate: values['one-certificate'] !== undefined,
     domain: parseDomainOptions(values),
   }
@@ -61,4 +65,9 @@ export function mailAddress(name: string, text: string): string {
   const address = readMailbox(text)
   if (isMailAddress(address)) return address
   throw new UsageError(`${name} ${mailboxError(address)}.`)
+}
+
+export function heloOption(value: string | boolean | undefined): string | undefined {
+  if (value === undefined || (typeof value === 'string' && isHostName(value.toLowerCase()))) return value
+  throw new UsageError('--helo must be a host name, such as monitor.example.com.')
 }

@@ -5,6 +5,7 @@ import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
+import { machineName } from '../../common/smtp/submit.ts'
 import { type ServiceTarget, urlOf } from './target.ts'
 import { UsageError } from './usage.ts'
 
@@ -24,6 +25,10 @@ export function defaultSender({ hostname }: Machine): string {
   const name = hostname.toLowerCase()
   return `mailscout@${isHostName(name) ? name : 'localhost'}`
 }
+
+/** Never the sender's domain, which may be a provider's: see sending/helo-name.ts. */
+export const heloNameOf = ({ helo }: { helo: string | undefined }, { hostname }: Machine) =>
+  helo ?? machineName(hostname)
 
 /** `configured.password` is the value of the environment variable, if it is set. */
 export async function loginFor(

@@ -1,10 +1,8 @@
 import { errorMessage } from '../../common/errors.ts'
 import { dnsQueryMsMax } from '../../common/limits.ts'
-import { domainOf } from '../../common/mail/headers.ts'
 import { checkTarget } from '../../common/smtp/address-policy.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import { oneLine } from '../../common/typed.ts'
-import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { checkService } from '../checks/service.ts'
 import { readCheckConfig } from '../config.ts'
 import { type Arguments, parseArguments } from './arguments.ts'
@@ -12,7 +10,7 @@ import { type ServiceCheck, withSecondCertificate } from './both-certificates.ts
 import { withCa } from './ca-file.ts'
 import { exitCodes } from './diagnose.ts'
 import { formatJson, formatText } from './format.ts'
-import { defaultSender, loginFor, type Machine, ownPolicy } from './machine.ts'
+import { defaultSender, heloNameOf, loginFor, type Machine, ownPolicy } from './machine.ts'
 import { type CheckOutput, reportDomain, reportService, withDeliverability } from './output.ts'
 import { parseTarget } from './target.ts'
 import { help, UsageError } from './usage.ts'
@@ -45,7 +43,7 @@ async function check(args: Arguments, machine: Machine): Promise<CheckOutput> {
     runtime,
     resolver: createResolver(dnsServers, Math.min(dnsQueryMsMax, args.timeoutMs)),
     sender,
-    heloName: isReturnAddress(sender) ? domainOf(sender) : undefined,
+    heloName: heloNameOf(args, machine),
     deadlineMs: args.timeoutMs,
     signal: new AbortController().signal,
   }

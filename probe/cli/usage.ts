@@ -30,7 +30,8 @@ Options:
   --json                         prints the report as JSON
   --timeout SECONDS              CRITICAL if a service takes longer (default: 10)
   --slow SECONDS                 WARNING if a service takes longer (default: 2)
-  --from ADDRESS                 the envelope sender, whose domain is also the EHLO name
+  --from ADDRESS                 the envelope sender (default: mailscout@ this host)
+  --helo NAME                    the name for EHLO (default: this host's full name, or else its address)
   --one-certificate              does not connect again to look for a second certificate (RSA or ECDSA)
 
 Options for a domain. The first three may be repeated:

@@ -1,6 +1,6 @@
 /** Reads the command line of `mailscout send-test`. */
 import type { Service } from '../../checks/service.ts'
-import { mailAddress, milliseconds, readWords, type Thresholds } from '../arguments.ts'
+import { heloOption, mailAddress, milliseconds, readWords, type Thresholds } from '../arguments.ts'
 import { withCa } from '../ca-file.ts'
 import { parseTarget } from '../target.ts'
 import { UsageError } from '../usage.ts'
@@ -10,6 +10,7 @@ type Of<Kind> = Extract<Service, { kind: Kind }>
 export type SendTestArguments = Thresholds & {
   address: string
   from: string | undefined
+  helo: string | undefined
   mailbox: { service: Of<'imap' | 'pop3'>; user: string }
   /** Without it, the message goes to the MX of the address. */
   via: { service: Of<'smtp'>; user: string | undefined } | undefined
@@ -34,6 +35,7 @@ Options:
                                  sends through this server instead of the MX: submission (the default), smtps
                                  or smtp. With USER it logs in
   --from ADDRESS                 the sender (default: the USER of --via, or mailscout@ this host)
+  --helo NAME                    the name for EHLO (default: this host's full name, or else its address)
   --timeout SECONDS              CRITICAL if the message has not arrived by then (default: 45)
   --slow SECONDS                 WARNING if it takes longer (default: 20)
   --json                         prints the report as JSON
@@ -52,6 +54,7 @@ const options = {
   mailbox: { type: 'string' },
   via: { type: 'string' },
   from: { type: 'string' },
+  helo: { type: 'string' },
   timeout: { type: 'string' },
   slow: { type: 'string' },
   json: { type: 'boolean' },
@@ -70,6 +73,7 @@ export function parseSendTestArguments(args: readonly string[]): SendTestArgumen
   return {
     address,
     from: values.from === undefined ? undefined : mailAddress('--from', String(values.from)),
+    helo: heloOption(values.helo),
     mailbox: { service: mailbox.service, user: mailbox.user ?? address },
     via: values.via === undefined ? undefined : smtpServerAt(values.via),
     // Leaves time for the last poll and the checks of the message within a plugin's 60 seconds.

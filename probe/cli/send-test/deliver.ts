@@ -1,10 +1,9 @@
 /** One delivery test outside any monitor: log in to the mailbox ─► send ─► wait for the message. */
 import type { Credentials } from '../../../common/dialogue/credentials.ts'
 import { DialogueFailure, formatResponse, type StageTime } from '../../../common/dialogue/failure.ts'
-import { domainOf } from '../../../common/mail/headers.ts'
 import { envelopeId } from '../../../common/mail/token.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
-import { machineName, submitByMx, submitMail } from '../../../common/smtp/submit.ts'
+import { submitByMx, submitMail } from '../../../common/smtp/submit.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckOptions, Contents } from '../../checks/check.ts'
 import { checkService } from '../../checks/service.ts'
@@ -30,6 +29,7 @@ export type Delivery = {
 export type Phase = 'login' | 'send' | 'delivery'
 
 export type DeliveryOptions = Pick<CheckOptions, 'runtime' | 'resolver' | 'admit' | 'sender' | 'signal'> & {
+  heloName: string | undefined
   logins: { mailbox: Credentials; via: Credentials | undefined }
   /** Called as each phase begins, with what is known so far. */
   onPhase(phase: Phase, soFar: Delivery): void
@@ -114,7 +114,7 @@ async function send(
   { address, via }: SendTestArguments,
   message: TestMessage,
   deadlineMs: number,
-  { runtime, resolver, admit, signal, sender, logins }: DeliveryOptions,
+  { runtime, resolver, admit, signal, sender, heloName, logins }: DeliveryOptions,
 ): Promise<Pick<Delivery, 'outcome' | 'detail' | 'stages'> & { lookupMs?: number }> {
   const startMs = runtime.monotonicMs()
   const {
@@ -137,8 +137,7 @@ async function send(
     ca,
     legacy_tls,
     auth: logins.via,
-    // The sender's domain is then usually a provider's.
-    heloName: via === undefined ? domainOf(sender) : machineName(),
+    heloName,
     envelope: { from: sender, to: address },
     dsn: { envid: envelopeId(message.id), notify: ['FAILURE'] },
     message: Buffer.from(message.text),

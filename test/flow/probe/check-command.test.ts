@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { createSecureContext, getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
+import { runSendTest } from '../../../bin/send-test/run.ts'
 import { noProxies } from '../../../common/http/proxies.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
@@ -94,6 +95,23 @@ test('an expired certificate on an MX is a warning', async () => {
   expect(output).toMatch(/^WARNING - .*The certificate expired on/)
 })
 
+test.each([
+  ['nagios.example', '', 'nagios.example'],
+  ['nagios1', '', '[127.0.0.1]'],
+  ['nagios1', '--helo=out.acme.example', 'out.acme.example'],
+])("on %s %s, both commands greet as %s, not with the sender's domain", async (hostname, helo, name) => {
+  await using server = await scriptServer(acceptingScript({ rcpt: { expect: /^RCPT/, say: '550 No' } }))
+  await using mailbox = await pop3Server()
+  const machine = { runtime, environment, hostname, promptPassword: async () => 'secret' }
+  const words = (line: string) => `${line} --from me@gmail.com ${helo}`.trim().split(' ')
+  const smtp = `smtp://127.0.0.1:${server.port}`
+  const pop3 = `pop3://127.0.0.1:${mailbox.port}?tls=none&verify_tls=false`
+  await runCheck(words(`${smtp}?address=ann@acme.example`), machine)
+  await runSendTest(words(`ann@acme.example --mailbox ${pop3} --via ${smtp}`), machine, () => {})
+  const greetings = server.received.filter((line) => line.startsWith('EHLO'))
+  expect(greetings).toEqual([`EHLO ${name}`, `EHLO ${name}`])
+})
+
 test('distinguishes a closed port from an unresponsive one', async () => {
   expect((await check(`imap://127.0.0.1:${await freePort()}`)).output).toMatch(
     /^CRITICAL.*Connection refused/,
@@ -107,6 +125,7 @@ test.each([
   ['--jsno', 'Unknown option --jsno'],
   ['--password hunter2', 'MAILSCOUT_CHECK_PASSWORD'],
   ['imap://127.0.0.1:1 --timeout', '--timeout must be'],
+  ['smtp://127.0.0.1:1 --helo', '--helo must be'],
   ['one two', 'Give one target'],
   ['imaps://ann@127.0.0.1:1', 'No password'],
 ])('%s is a usage error', async (line, message) => {

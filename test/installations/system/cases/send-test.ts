@@ -104,7 +104,7 @@ describe('send-test', () => {
     assert.equal(found.outcome, 'ok')
   })
 
-  test('a host name without a domain gets the advice --from, which cures it', async () => {
+  test('a host without a full name greets with its address, and a rejected name gets advice', async () => {
     const onNagios = (command: string[]) => [
       'unshare',
       '--uts',
@@ -116,11 +116,11 @@ describe('send-test', () => {
     ]
     const words = inMailboxOf('eve@outside.test')
     outside.refuse('reject_non_fqdn_helo_hostname', 'eve')
-    const refused = await run(words, {}, onNagios)
-    const cured = await run([...words, '--from', 'ann@acme.test'], {}, onNagios)
+    const refused = await run([...words, '--helo', 'nagios1'], {}, onNagios)
+    const byAddress = await run([...words, '--from', 'ann@acme.test'], {}, onNagios)
     outside.accept('eve')
-    assert.match(refused.stdout, /^UNKNOWN .*--from/s)
-    assert.match(cured.stdout, /The message arrived/)
+    assert.match(refused.stdout, /^UNKNOWN .*--helo/s)
+    assert.match(byAddress.stdout, /The message arrived/)
   })
 
   test('a rejected recipient fails at the MX', async (context) => {
