@@ -24,9 +24,15 @@ const rowsPerBatch = 2000
 /** `sql` must be a fresh transaction that stays open until all rows are read. */
 export async function openSnapshot(sql: Sql): Promise<Snapshot> {
   await sql`set transaction isolation level repeatable read, read only`
-  const tables = await listTables(sql)
-  if (tables.size === 0) throw new MailscoutError('NOT_FOUND', 'This database has no installation.')
+  const names = [...(await listTables(sql)).keys()]
+  if (names.length === 0) throw new MailscoutError('NOT_FOUND', 'This database has no installation.')
+  // A dropped partition vanishes from older snapshots too, so the snapshot must be taken after the locks.
+  await sql`commit and chain`
   await becomeOwner(sql)
+  // The results come first, in the order in which a week is dropped, so that the two cannot deadlock.
+  const inOrder = new Set([...weekly.filter((name) => names.includes(name)), ...names])
+  await sql`lock table ${sql([...inOrder])} in access share mode`
+  const tables = await listTables(sql)
   async function* rows(): AsyncIterable<Rows> {
     for (const table of tables.keys()) {
       const all = sql<{ line: string }[]>`select (t.*)::text as line from ${sql(table)} t`

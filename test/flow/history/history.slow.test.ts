@@ -2,7 +2,7 @@
 
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
@@ -16,9 +16,10 @@ import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { readCoverage } from '../../../coordinator/store/history/coverage.ts'
 import { readHistograms, samplesOf } from '../../../coordinator/store/history/histograms.ts'
-import { defaultRetentionDays } from '../../../coordinator/store/history/result-weeks.ts'
+import { defaultRetentionDays, dropOldestWeek } from '../../../coordinator/store/history/result-weeks.ts'
 import { rollUpNext } from '../../support/coordinator/queues.ts'
 import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addResult } from '../../support/samples/records.ts'
@@ -47,6 +48,10 @@ const addTestTo =
   on conflict do nothing`
 const addOldTest = addTestTo('results')
 const addTest = addTestTo('full_results')
+const addIncident = (sql: Sql, sinceMs: number) => sql`
+  insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, resolved_at, cause,
+    vantages)
+  values (${id}, ${id}, ${id}, 'K7QX', 'down', ${sinceMs}, ${sinceMs}, ${sinceMs + hourMs}, '{}', '[]')`
 
 async function rollUp({ database }: TestDatabase): Promise<void> {
   while (await rollUpNext({ database })) {}
@@ -146,9 +151,7 @@ test("a new week's partition takes over its results, also in a restore", async (
 test('an old week is dropped once it is rolled up, and the evidence of its incident stays', async () => {
   const { admin, database } = fresh
   const sinceMs = daysAgo(100) + 5 * hourMs
-  await admin`
-    insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, resolved_at, cause, vantages)
-    values (${id}, ${id}, ${id}, 'K7QX', 'down', ${sinceMs}, ${sinceMs}, ${sinceMs + hourMs}, '{}', '[]')`
+  await addIncident(admin, sinceMs)
   await admin`update history set rolled_up_until = ${daysAgo(100)}`
   for (let hour = 0; hour < 24; hour++) {
     await rotateWeeks({ database, logger }, null)
@@ -169,6 +172,39 @@ test('an old week is dropped once it is rolled up, and the evidence of its incid
     [{ 'ok 80': 1, timeout: 1 }],
   ])
 })
+
+test.for(['before', 'after'])(
+  'a backup that starts just %s a week is dropped has its evidence',
+  async (when) => {
+    const source = await freshDatabase()
+    onTestFinished(source.drop)
+    const { admin, database } = source
+    const sinceMs = daysAgo(100)
+    await addMonitor(admin)
+    await database.system`select add_result_week(${sinceMs})`
+    await addTest(admin, sinceMs, null)
+    await addIncident(admin, sinceMs)
+    await admin`delete from stale_rollups`
+    await admin`update history set rolled_up_until = ${daysAgo(1)}`
+    const backUp = (meanwhile?: () => Promise<unknown>) =>
+      admin.begin(async (sql) => {
+        const { rows } = await openSnapshot(sql)
+        await meanwhile?.()
+        return await Array.fromAsync(rows)
+      })
+    const whileDropping = () =>
+      database.system.begin(async (sql) => {
+        await sql`select drop_result_week(14)`
+        const saving = backUp()
+        await expect.poll(() => sessionsWaitingForLocks(sql)).toBe(1)
+        return { saving }
+      })
+    const saved = await (when === 'before'
+      ? backUp(() => Promise.allSettled([dropOldestWeek(database.system, 14)]))
+      : (await whileDropping()).saving)
+    expect(saved.filter(({ table }) => table === 'full_results')).toHaveLength(1)
+  },
+)
 
 test('the time that dropped tests covered stays observed, also after a restore', async () => {
   const target = await freshDatabase()
