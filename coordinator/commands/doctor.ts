@@ -51,9 +51,15 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
   return findings.flat()
 }
 
+const onlyAscii = remark(
+  'database: its locale or encoding lacks Unicode, so a search for "müller" can miss "MÜLLER", and an ' +
+    'erasure can keep an external ID that is a name in another alphabet',
+  'Restore a backup into a database made with: createdb -T template0 -E UTF8 --locale=C.UTF-8',
+)
+
 async function databaseAndClock(config: CoordinatorConfig, runtime: Runtime) {
   const { databaseUrl } = config
-  const clock: Finding[] = []
+  const more: Finding[] = []
   const advice =
     databaseUrl === null
       ? 'The embedded database runs with the coordinator: start the coordinator.'
@@ -65,11 +71,12 @@ async function databaseAndClock(config: CoordinatorConfig, runtime: Runtime) {
       await refuseEmptyDatabase(site, sql)
       return await examineDatabase(sql)
     })
-    if (databaseUrl !== null) clock.push(evaluateClock(facts.now_ms - runtime.wallMs(), 'the database'))
+    if (databaseUrl !== null) more.push(evaluateClock(facts.now_ms - runtime.wallMs(), 'the database'))
+    if (!facts.knows_unicode) more.push(onlyAscii)
     const due = facts.migrationsDue === 0 ? '' : '; the next start migrates it'
     return `PostgreSQL ${facts.version}, ${facts.size}${due}`
   })
-  return [database, ...clock]
+  return [database, ...more]
 }
 
 const ask = (url: string, request: RequestInit = {}): Promise<Response | undefined> =>

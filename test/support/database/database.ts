@@ -36,12 +36,15 @@ export const openCopy = (address: DatabaseAddress): Database =>
   openPrepared({ address, logger: silentLogger, runtime: systemRuntime }, inject('databaseRole'))
 
 /** A database without our tables, or with those of `template`, for tests of the preparation itself. */
-export async function emptyDatabase(template = 'template0'): Promise<Omit<TestDatabase, 'database'>> {
+export async function emptyDatabase(
+  template = 'template0',
+  options = '',
+): Promise<Omit<TestDatabase, 'database'>> {
   const server = inject('databaseServer')
   const name = `mailscout_test_${process.pid}_${++count}`
   const maker = connect(server, adminSession)
   // Twice as fast as the default, which writes every page to the log.
-  await maker.unsafe(`create database ${name} template ${template} strategy file_copy`)
+  await maker.unsafe(`create database ${name} template ${template} strategy file_copy ${options}`)
   const address = inDatabase(server, name)
   const admin = connect(address, adminSession)
   return {
