@@ -8,25 +8,37 @@ const ifOwnInbox = (firewall: string, command: string): string =>
   `To open it, run:\n  ${command}`
 
 /** A rule of "ufw status verbose" for any source, such as `25,587/tcp (Postfix)  ALLOW IN  Anywhere`. */
-const openToAll = /^([\d,:]+)(?:\/tcp)?(?: \(.*\))?(?: on \S+)? +(?:ALLOW|LIMIT) IN +Anywhere/gm
+const openToAll = /^(\S.*?)(?: \(.*\))?(?: on (\S+))? +(?:ALLOW|LIMIT) IN +Anywhere/gm
 
-function ufwCloses25(status: string): boolean {
+/** `destination` has an address, ports or both, and may end in a protocol. */
+function includes25(destination: string): boolean {
+  const [, last = '', protocol = 'tcp'] = /(\S+?)(?:\/([a-z]\w*))?$/.exec(destination) ?? []
+  if (protocol !== 'tcp') return false
+  const hasPorts = /^\d+(:\d+)?(,\d+(:\d+)?)*$/.test(last)
+  const ranges = last.split(',').map((range) => range.split(':').map(Number))
+  return !hasPorts || ranges.some(([from = 0, to = from]) => from <= 25 && 25 <= to)
+}
+
+function ufwCloses25(status: string, uplink: string | undefined): boolean {
   if (!/^Status: active/m.test(status) || /^Default: allow \(incoming\)/m.test(status)) return false
-  const ranges = [...status.matchAll(openToAll)].flatMap(([, ports = '']) => ports.split(','))
-  return !ranges
-    .map((range) => range.split(':').map(Number))
-    .some(([from = 0, to = from]) => from <= 25 && 25 <= to)
+  return !status
+    .matchAll(openToAll)
+    .some(([, destination = '', device = uplink]) => device === (uplink ?? device) && includes25(destination))
 }
 
 export function firewallAdvice(run: Run = tryRun): string | undefined {
-  if (ufwCloses25(run('env', 'LC_ALL=C', 'ufw', 'status', 'verbose') ?? ''))
+  // Mail arrives there. A rule or zone for another interface, such as a VPN's, does not help.
+  const uplink = / dev (\S+)/.exec(run('ip', 'route', 'show', 'default') ?? '')?.[1]
+  if (ufwCloses25(run('env', 'LC_ALL=C', 'ufw', 'status', 'verbose') ?? '', uplink))
     return ifOwnInbox('ufw', 'sudo ufw allow 25/tcp')
-  const isYes = (option: string) => run('firewall-cmd', option) !== undefined
-  if (!isYes('--state') || isYes('--query-service=smtp') || isYes('--query-port=25/tcp')) return undefined
-  return ifOwnInbox(
-    'firewalld',
-    'sudo firewall-cmd --permanent --add-service=smtp && sudo firewall-cmd --reload',
-  )
+  if (run('firewall-cmd', '--state') === undefined) return undefined
+  const zone = uplink && run('firewall-cmd', `--get-zone-of-interface=${uplink}`)
+  const inZone = zone ? [`--zone=${zone}`] : []
+  const ask = (option: string) => run('firewall-cmd', ...inZone, option)
+  const isOpen = (ask('--query-service=smtp') ?? ask('--query-port=25/tcp')) !== undefined
+  if (isOpen || ask('--list-all')?.includes('target: ACCEPT')) return undefined
+  const add = ['sudo firewall-cmd --permanent', ...inZone, '--add-service=smtp'].join(' ')
+  return ifOwnInbox('firewalld', `${add} && sudo firewall-cmd --reload`)
 }
 
 /** `log`: the unit's journal, in which systemd says that it could not set up the sandbox. */
