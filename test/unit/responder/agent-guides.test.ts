@@ -23,3 +23,26 @@ test('on Windows the folder is locked down before it gets the secret, and a task
   expect(install).toBeNull()
   expect(steps.join('\n')).toMatch(/icacls C:\\ProgramData\\Mailscout .*agent\.json.*schtasks .* agent"/s)
 })
+
+const stepsOf = (...args: Parameters<typeof responderGuide>) => responderGuide(...args).steps.join('\n')
+
+test('the folder of the program is locked down before IMail runs it', () => {
+  expect(stepsOf('imail', input)).toMatch(/icacls C:\\Mailscout .*"program" alias/s)
+})
+
+test.each([
+  ['mail.scout@acme.example', true],
+  ['mail-scout_1@acme.example', false],
+])('IMail may refuse an alias for %s: %s', (address, isOdd) => {
+  expect(stepsOf('imail', { ...input, address }).includes('only letters, digits')).toBe(isOdd)
+})
+
+test('Exchange 2003 downloads nothing itself, because it lacks TLS 1.2', () => {
+  expect(stepsOf('exchange-event-sink', input)).toMatch(/On that computer.*Save .*Copy both \.vbs files/s)
+})
+
+test('Exchange gets its certificate before IMAP starts, and its limit on port 587 is named', () => {
+  expect(stepsOf('exchange', input)).toMatch(
+    /-X509CertificateName.*-TlsCertificateName.*Restart-Service.*five messages a minute.*-MessageRateLimit/s,
+  )
+})

@@ -69,9 +69,20 @@ export const exchangeGuide = (input: GuideInput): Guide =>
   agentGuide(input, {
     prepare: [
       `Create a mailbox for ${input.address} with a password that does not expire.`,
+      'The agent rejects the self-signed certificate of Exchange. Unless IMAP and port 587 already use a ' +
+        'trusted one, assign it in the Exchange Management Shell. Get-ExchangeCertificate lists the ' +
+        'thumbprints, and HOST is the name that the agent connects to. Before Exchange 2013, run only the ' +
+        'first command:\nSet-ImapSettings -X509CertificateName HOST\n' +
+        '$c = Get-ExchangeCertificate -Thumbprint THUMBPRINT\n' +
+        'Set-ReceiveConnector "Client Frontend $env:COMPUTERNAME" ' +
+        '-TlsCertificateName "<I>$($c.Issuer)<S>$($c.Subject)"',
       'Start IMAP, in the Exchange Management Shell:\nGet-Service MSExchangeIMAP4* | ' +
-        'Set-Service -StartupType Automatic -PassThru | Start-Service\n' +
+        'Set-Service -StartupType Automatic -PassThru | Restart-Service\n' +
         `Set-CASMailbox ${inQuotes(input.address)} -ImapEnabled $true`,
+      'On port 587, Exchange accepts five messages a minute from each user, and every test needs one ' +
+        'reply. If all locations together test more often, choose a longer interval, or raise the limit ' +
+        'for all users:\nGet-ReceiveConnector "$env:COMPUTERNAME\\Client*" | ' +
+        'Set-ReceiveConnector -MessageRateLimit 30',
     ],
     account: byPassword,
     fillIn: fillInPassword,

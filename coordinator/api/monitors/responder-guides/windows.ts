@@ -72,6 +72,10 @@ export function windowsAgentGuide(
   }
 }
 
+const aliasNameStep =
+  'Older versions of IMail allow only letters, digits, hyphens and underscores in the name of an alias. If ' +
+  "yours refuses this name, change the monitor's address, and open this guide again."
+
 export function imailGuide(input: GuideInput): Guide {
   const [user = 'scout', domain = ''] = input.address.split('@')
   return {
@@ -79,8 +83,11 @@ export function imailGuide(input: GuideInput): Guide {
     files: [windowsConfig(input)],
     steps: [
       ...programSteps('On the mail server', input),
+      "As an administrator, close the folder to other users. If IMail's services do not run as Local " +
+        `System, then grant their account read and execute access.\n${protectCommand(folder)}`,
       `In the IMail administrator, add a "program" alias to the mail host ${domain}. Its name is ` +
         `${user} and its program is ${responder} imail 127.0.0.1`,
+      ...(/^[\w-]+$/.test(user) ? [] : [aliasNameStep]),
       'IMail appends the name of the message file. Replies are sent through IMail, so it must relay ' +
         'mail from 127.0.0.1.',
       `If no reply arrives, see ${journalPath} for the reason.`,
