@@ -11,7 +11,7 @@ import type { DatabaseContext } from '../flow/context.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import type { ReadSecretKeys } from '../settings/keys/secret-keys.ts'
 import type { CoordinatorKeys } from '../settings/keys/signing-keys.ts'
-import { insertAudit } from '../store/access/audit-log.ts'
+import { insertAudits } from '../store/access/audit-log.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { fieldError } from './errors.ts'
 
@@ -55,17 +55,29 @@ export function customerOf({ customer_id: own }: Actor, named: string | undefine
   throw fieldError(field, "is required with an operator's key")
 }
 
+type Audited = { id: string; customer_id?: string | null; about_ids?: string[] }
+
 /** `action` is `KIND.VERB`, and the log names the object as `KIND ID`. `detail` must hold no secret. */
-export function audit(
+export const audit = (
+  tx: Tx,
+  actor: Actor,
+  action: `${string}.${string}`,
+  subject: Audited,
+  detail: object = {},
+): Promise<void> => auditAll(tx, actor, action, [{ subject, detail }])
+
+export function auditAll(
   { sql, runtime }: Tx,
   { name, key_id }: Actor,
   action: `${string}.${string}`,
-  { id, customer_id = null, about_ids }: { id: string; customer_id?: string | null; about_ids?: string[] },
-  detail: object = {},
+  entries: readonly { subject: Audited; detail: object }[],
 ): Promise<void> {
-  const object = `${action.split('.')[0]} ${id}`
-  const line = { id: uuidv7(runtime), customer_id, actor: name, api_key_id: key_id || null, action, object }
-  return insertAudit(sql, { ...line, about_ids, detail: { ...detail } })
+  const common = { actor: name, api_key_id: key_id || null, action }
+  const lines = entries.map(({ subject: { id, customer_id = null, about_ids }, detail }) => {
+    const object = `${action.split('.')[0]} ${id}`
+    return { id: uuidv7(runtime), customer_id, object, about_ids, detail: { ...detail }, ...common }
+  })
+  return insertAudits(sql, lines)
 }
 
 /** Reads a row again once it is locked, so that the change starts from what is stored. */

@@ -15,7 +15,7 @@ import {
   lockCustomerAction,
   lockRemainingMonitors,
 } from '../../store/access/customer-actions.ts'
-import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
+import { deleteSetup, detachMonitors } from '../../store/access/customers.ts'
 import { readSuspension } from '../../store/access/suspension.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
@@ -23,7 +23,7 @@ import { findUnendedWarnings } from '../../store/warnings/rows.ts'
 import { deleteWarnings } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
 import { pauseMonitor, resumeMonitor, suspendMonitor } from '../monitors/pause.ts'
-import { removeMonitor } from '../monitors/remove-monitor.ts'
+import { removeMonitors } from '../monitors/remove-monitor.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 import { sendLastEnds } from '../warnings/last-ends.ts'
 
@@ -68,18 +68,21 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
   // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)
-  // No lock is needed: a change of the suspension waits for this step, and then visits every monitor.
-  const isSuspended = (await readSuspension(sql, customer_id)) !== undefined
-  for (const monitor of monitors) {
-    if (action === 'pause')
+  if (action === 'delete') {
+    const ids = monitors.map((monitor) => monitor.id)
+    const living = monitors.filter(({ is_deleted }) => !is_deleted)
+    await removeMonitors(context, sql, living, signature)
+    await detachMonitors(sql, customer_id, ids)
+    await sendLastEnds({ ...context, sql }, await findUnendedWarnings(sql, customer_id, ids))
+    await deleteWarnings(sql, ids)
+  } else if (action === 'pause') {
+    for (const monitor of monitors)
       await pauseMonitor(context, sql, monitor, { ...signature, with_customer: true }, until_at)
-    else if (action !== 'delete') await (isSuspended ? suspendMonitor : resumeMonitor)(context, sql, monitor)
-    else {
-      if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, signature)
-      await detachMonitor(sql, monitor)
-      await sendLastEnds({ ...context, sql }, await findUnendedWarnings(sql, customer_id, monitor.id))
-      await deleteWarnings(sql, monitor.id)
-    }
+  } else {
+    // No lock is needed: a change of the suspension waits for this step, and then visits every monitor.
+    const isSuspended = (await readSuspension(sql, customer_id)) !== undefined
+    for (const monitor of monitors)
+      await (isSuspended ? suspendMonitor : resumeMonitor)(context, sql, monitor)
   }
   const last = monitors.at(-1)
   if (last !== undefined && found.length > monitors.length) return await advanceCustomerAction(sql, last)

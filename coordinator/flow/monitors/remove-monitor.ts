@@ -3,23 +3,26 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import type { Signature } from '../../core/access/signature.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { deleteMonitor } from '../../store/monitors/monitors.ts'
+import { deleteMonitors, lockStatesForDeletion } from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
-import { deleteSecrets } from '../../store/monitors/secrets.ts'
+import { deleteNamedSecrets } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
 import { endOpenIncident } from '../incidents/incident.ts'
 
-/** Ends the monitor's tests and open incident, and deletes its password. The caller has locked its row. */
-export async function removeMonitor(
+/** Ends the monitors' tests and open incidents, and deletes their passwords. The caller has locked them. */
+export async function removeMonitors(
   context: DatabaseContext,
   sql: Sql,
-  monitor: MonitorSettings & MonitorKey,
+  monitors: readonly (MonitorSettings & MonitorKey)[],
   person: Signature,
 ): Promise<void> {
-  const { id, customer_id } = monitor
-  const tx = { ...context, sql }
-  await endOpenIncident(tx, { customer_id, monitor_id: id }, 'monitor_deleted', person)
-  await deleteMonitor(sql, customer_id, id)
-  await deleteSecrets(sql, customer_id, secretsOf(monitor))
-  await announce(tx.sql, 'assign')
+  if (monitors.length === 0) return
+  for (const down of await lockStatesForDeletion(sql, monitors))
+    await endOpenIncident({ ...context, sql }, down, 'monitor_deleted', person)
+  await deleteMonitors(sql, monitors)
+  const secrets = monitors.flatMap((one) =>
+    secretsOf(one).map((id) => ({ customer_id: one.customer_id, id })),
+  )
+  await deleteNamedSecrets(sql, secrets)
+  await announce(sql, 'assign')
 }

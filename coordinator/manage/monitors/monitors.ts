@@ -15,7 +15,7 @@ import {
   withoutStaleEcho,
   withoutWish,
 } from '../../core/monitors/settings/wish.ts'
-import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
+import { removeMonitors } from '../../flow/monitors/remove-monitor.ts'
 import { readReplacedSettings } from '../../store/access/audit-log.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { findOnlyPolicyId, lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
@@ -25,13 +25,17 @@ import type { Whose } from '../../store/db/listing.ts'
 import { insertJobs } from '../../store/evaluation/evaluation.ts'
 import { lockMailSystemAgainstDeletion } from '../../store/monitors/mail-systems.ts'
 import { findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
-import { assignedProbes, lockMonitorForChange } from '../../store/monitors/monitors.ts'
+import {
+  assignedProbes,
+  type IdentifiedMonitor,
+  lockMonitorForChange,
+} from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import { takeMonitorIdentifiers } from '../access/identifiers.ts'
 import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
 import { withinSystemLimit } from '../access/limits.ts'
 import { takeTeamPolicy } from '../access/team.ts'
-import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
+import { type Actor, audit, auditAll, type ById, customerOf, type Tx } from '../actor.ts'
 import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { showTarget, type TakenTarget, takeTarget } from './login.ts'
 import {
@@ -42,7 +46,7 @@ import {
   type MonitorRequest,
 } from './monitor-rules.ts'
 import { type Settled, settle, settleOne, wishAfter, wishWithPreset } from './wishes.ts'
-import { type Attached, auditNew, finishWrites, writeChange, writeNew } from './write.ts'
+import { type Attached, auditNew, finishWrites, writeChanges, writeNew } from './write.ts'
 
 export async function createMonitor(
   tx: Tx,
@@ -64,7 +68,7 @@ export async function createMonitor(
     addMonitors(tx, customer_id, [prepared], { ...identifiers, team_policy_id }),
   )
   const { monitor, warnings } = found(added, 'monitor')
-  await auditNew(tx, actor, { ...monitor, external_id, labels, team_policy_id })
+  await auditNew(tx, actor, [{ ...monitor, external_id, labels, team_policy_id }])
   return { ...(await knownMonitor(tx.sql, customer_id, monitor.id)), sharing: warnings() }
 }
 
@@ -87,9 +91,8 @@ export async function changeMonitor(
   others: readonly Change[] = [],
 ): Promise<MonitorRow> {
   const { written, warnings } = await editMonitor(tx, actor, change)
-  const all = [written]
-  for (const other of others) all.push((await editMonitor(tx, actor, other)).written)
-  await finishWrites(tx, all)
+  for (const other of others) written.push(...(await editMonitor(tx, actor, other)).written)
+  await finishWrites(tx, written)
   return { ...(await knownMonitor(tx.sql, actor.customer_id, change.id)), sharing: warnings() }
 }
 
@@ -110,7 +113,8 @@ async function editMonitor(tx: Tx, actor: Actor, { id, team_policy_id, ...asked 
   edited.team_policy_id = await takeTeamPolicy(sql, actor, before.team_policy_id, team_policy_id)
   const { monitor: after, warnings } = await settleOne(tx, { monitor: edited, level, before })
   const logged = { ...asked, ...(team_policy_id !== undefined && { team_policy_id }) }
-  return { written: await writeChange(tx, actor, { before, after, secret: taken.secret, logged }), warnings }
+  const written = await writeChanges(tx, actor, [{ before, after, secret: taken.secret, logged }])
+  return { written, warnings }
 }
 
 export async function applyPreset(
@@ -127,21 +131,26 @@ export async function applyPreset(
       wanted.push({ before, monitor: { ...before, wish }, level: await levelOf(tx.sql, before.customer_id) })
   }
   const settled = await settle(tx, wanted)
-  const written = []
-  let changed = 0
-  for (const [index, { before }] of wanted.entries()) {
-    const after = found(settled[index], 'monitor').monitor
-    written.push(await writeChange(tx, actor, { before, after, logged: { preset, reset_timings } }))
-    if (!isDeepStrictEqual(derivedOf(before), derivedOf(after))) changed += 1
-  }
-  await finishWrites(tx, written)
-  return { changed }
+  const changes = wanted.map(({ before }, index) => ({
+    before,
+    after: found(settled[index], 'monitor').monitor,
+    logged: { preset, reset_timings },
+  }))
+  await finishWrites(tx, await writeChanges(tx, actor, changes))
+  const changed = changes.filter(
+    ({ before, after }) => !isDeepStrictEqual(derivedOf(before), derivedOf(after)),
+  )
+  return { changed: changed.length }
 }
 
 export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
-  const monitor = await monitorForChange(tx.sql, actor.customer_id, id)
-  await removeWithIncident(tx, tx.sql, monitor, signatureOf(actor))
-  await audit(tx, actor, 'monitor.delete', monitor)
+  await removeLockedMonitors(tx, actor, [await monitorForChange(tx.sql, actor.customer_id, id)])
+}
+
+export async function removeLockedMonitors(tx: Tx, actor: Actor, monitors: readonly IdentifiedMonitor[]) {
+  await removeMonitors(tx, tx.sql, monitors, signatureOf(actor))
+  const entries = monitors.map((subject) => ({ subject, detail: {} }))
+  await auditAll(tx, actor, 'monitor.delete', entries)
 }
 
 /**

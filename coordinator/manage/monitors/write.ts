@@ -15,11 +15,16 @@ import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import { type Basis, basisNames } from '../../store/monitors/derivation.ts'
 import { requestEvaluations } from '../../store/monitors/monitor-changes.ts'
-import { insertMonitors, replaceMonitor, type StoredMonitor } from '../../store/monitors/monitors.ts'
+import {
+  insertMonitors,
+  type Paced,
+  replaceMonitors,
+  type StoredMonitor,
+} from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
-import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
+import { deleteNamedSecrets, insertSecrets } from '../../store/monitors/secrets.ts'
 import { withinSystemLimit } from '../access/limits.ts'
-import { type Actor, audit, type Tx } from '../actor.ts'
+import { type Actor, auditAll, type Tx } from '../actor.ts'
 import { showTarget, type TakenTarget } from './login.ts'
 import { isDifferentTarget } from './target-identity.ts'
 import { needsDerivation } from './wishes.ts'
@@ -31,81 +36,89 @@ type Secret = TakenTarget['secret']
 
 /** `change` is missing for a new monitor. */
 export type Written = MonitorKey & {
-  change?: { reassign: boolean; alertsOthers: boolean; hasNewSecret: boolean }
+  change?: { reassign: boolean; alertsOthers: boolean }
 }
 
-/** Enough to keep the database busy, and few enough to let other work of this process run in between. */
-const atOnce = 50
-
-/** Waits for the whole group even after a failure: a statement sent after the rollback would be committed. */
-export async function inGroups<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
-  const results: R[] = []
-  for (let first = 0; first < items.length; first += atOnce)
-    for (const outcome of await Promise.allSettled(items.slice(first, first + atOnce).map(work))) {
-      if (outcome.status === 'rejected') throw outcome.reason
-      results.push(outcome.value)
-    }
-  return results
-}
-
-export async function writeNew(tx: Tx, added: readonly { monitor: Monitor; secret: Secret }[]) {
+export async function writeNew(tx: Tx, added: readonly (Paced & { monitor: Monitor; secret: Secret })[]) {
   const monitors = added.map(({ monitor }) => monitor)
-  await inGroups(added, ({ monitor, secret }) => storeSecret(tx, monitor.customer_id, secret))
-  await insertMonitors(tx.sql, monitors)
+  await storeSecrets(tx, added)
+  await insertMonitors(tx.sql, added)
   await suspendNewMonitors(tx, monitors)
 }
 
-export const auditNew = (
-  tx: Tx,
-  actor: Actor,
-  { id, customer_id, team_policy_id, wish, ...settings }: Monitor,
-) => {
-  const detail = {
-    ...Object.fromEntries(
-      Object.entries(settings).filter(([name]) => !basisNames.some((one) => one === name)),
-    ),
-    ...(wish.preset && { preset: wish.preset }),
-    ...(team_policy_id && { team_policy_id }),
-    target: showTarget(settings.target),
-  }
-  return audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
+export function auditNew(tx: Tx, actor: Actor, monitors: readonly Monitor[]): Promise<void> {
+  const entries = monitors.map(({ id, customer_id, team_policy_id, wish, ...settings }) => {
+    const detail = {
+      ...Object.fromEntries(
+        Object.entries(settings).filter(([name]) => !basisNames.some((one) => one === name)),
+      ),
+      ...(wish.preset && { preset: wish.preset }),
+      ...(team_policy_id && { team_policy_id }),
+      target: showTarget(settings.target),
+    }
+    return { subject: { id, customer_id }, detail }
+  })
+  return auditAll(tx, actor, 'monitor.create', entries)
 }
 
-type Change = { before: Monitor & { overdue_s: number }; after: Monitor; secret?: Secret; logged: object }
+/** `logged`: the fields for the audit log, whose target loses its secret. */
+type Change = Paced & {
+  before: Monitor & { overdue_s: number }
+  after: Monitor
+  secret?: Secret
+  logged: object
+}
+
+/** The caller has locked each `before`. */
+export async function writeChanges(tx: Tx, actor: Actor, changes: readonly Change[]): Promise<Written[]> {
+  const edits = changes.map(editOf)
+  await storeSecrets(tx, edits)
+  for (const { monitor } of edits.filter(({ moved }) => moved))
+    await moveTarget(tx, { customer_id: monitor.customer_id, monitor_id: monitor.id })
+  // A mail system belongs to one customer.
+  for (const [system, group] of Map.groupBy(edits, ({ joined }) => joined))
+    await withinSystemLimit(tx, group[0]?.monitor.customer_id ?? '', system, () =>
+      replaceMonitors(tx.sql, group),
+    )
+  const unused = edits.flatMap(({ subject: { customer_id }, unused }) =>
+    unused.map((id) => ({ customer_id, id })),
+  )
+  await deleteNamedSecrets(tx.sql, unused)
+  await auditAll(tx, actor, 'monitor.change', edits)
+  return edits.map(({ subject, reassign, alertsOthers }) => ({
+    ...subject,
+    change: { reassign, alertsOthers },
+  }))
+}
 
 const timed = (monitor: Monitor, overdue_s: number) => ({
   ...monitor,
   overdue_s: monitor.follow_up ? overdue_s : null,
 })
 
-/** The caller has locked `before`. `logged`: the fields for the audit log, whose target loses its secret. */
-export async function writeChange(
-  tx: Tx,
-  actor: Actor,
-  { before, after, secret, logged }: Change,
-): Promise<Written> {
+function editOf({ before, after, secret, logged, delay_s = 0 }: Change) {
   const { id, customer_id, overdue_s } = before
   const differs = (name: keyof Monitor) => before[name] !== after[name]
-  const reassign = needsReassignment(before, after)
   const moved = isDifferentTarget(before.target, after.target)
-  const edited = differences(before.target, after.target).length > 0
-  await storeSecret(tx, customer_id, secret)
-  if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
-  const joined = differs('mail_system_id') ? after.mail_system_id : null
-  await withinSystemLimit(tx, customer_id, joined, () =>
-    replaceMonitor(tx.sql, after, { reassign, moved, edited, review: needsDerivation(before, after) }),
-  )
-  const unused = secretsOf(before).filter((held) => !secretsOf(after).includes(held))
-  await deleteSecrets(tx.sql, customer_id, unused)
-  await audit(tx, actor, 'monitor.change', before, {
-    ...logged,
-    ...('target' in logged && { target: showTarget(after.target) }),
-    ...(secret && { password_changed: true }),
-    ...timeChange(timed(before, overdue_s), timed(after, moved ? overdueSMin : overdue_s), 'edit'),
-  })
-  const alertsOthers =
-    differs('escalation_policy_id') || differs('team_policy_id') || differs('mail_system_id')
-  return { id, customer_id, change: { reassign, alertsOthers, hasNewSecret: secret !== undefined } }
+  return {
+    monitor: after,
+    secret,
+    delay_s,
+    moved,
+    reassign: needsReassignment(before, after),
+    edited: differences(before.target, after.target).length > 0,
+    review: needsDerivation(before, after),
+    joined: differs('mail_system_id') ? after.mail_system_id : null,
+    unused: secretsOf(before).filter((held) => !secretsOf(after).includes(held)),
+    alertsOthers: differs('escalation_policy_id') || differs('team_policy_id') || differs('mail_system_id'),
+    subject: { id, customer_id },
+    detail: {
+      ...logged,
+      ...('target' in logged && { target: showTarget(after.target) }),
+      ...(secret && { password_changed: true }),
+      ...timeChange(timed(before, overdue_s), timed(after, moved ? overdueSMin : overdue_s), 'edit'),
+    },
+  }
 }
 
 export async function finishWrites({ sql }: Tx, written: readonly Written[]): Promise<void> {
@@ -118,11 +131,14 @@ export async function finishWrites({ sql }: Tx, written: readonly Written[]): Pr
   await requestEvaluations(sql, changed)
   await announce(sql, 'judge')
   const reviewed = changed.filter(({ change }) => change?.alertsOthers).map(({ customer_id }) => customer_id)
-  await inGroups([...new Set(reviewed)], (id) => reviewAfterEdit(sql, id))
+  for (const id of new Set(reviewed)) await reviewAfterEdit(sql, id)
 }
 
-async function storeSecret({ sql, secretKeys }: Tx, customer_id: string, secret: Secret): Promise<void> {
-  if (secret === undefined) return
-  const { id, text, is_oauth } = secret
-  await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })
+function storeSecrets({ sql, secretKeys }: Tx, all: readonly { monitor: MonitorKey; secret: Secret }[]) {
+  const boxes = all.flatMap(({ monitor: { customer_id }, secret }) => {
+    if (secret === undefined) return []
+    const { id, text, is_oauth } = secret
+    return { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth }
+  })
+  return insertSecrets(sql, boxes)
 }

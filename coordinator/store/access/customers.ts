@@ -5,7 +5,6 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { customerHasLabels } from '../monitors/labels.ts'
-import type { MonitorKey } from '../monitors/pauses.ts'
 import { retireMethods } from '../notifications/former-destinations.ts'
 import { revokeReportersOf } from '../reporters/reporters.ts'
 import type { Tables } from '../tables.ts'
@@ -108,10 +107,10 @@ export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
 }
 
 /** The row of a deleted monitor stays, so it must not refer to what `deleteSetup` removes. */
-export async function detachMonitor(sql: Sql, { customer_id, id }: MonitorKey): Promise<void> {
+export async function detachMonitors(sql: Sql, customerId: string, ids: string[]): Promise<void> {
   await sql`
     update monitors set escalation_policy_id = null, mail_system_id = null
-    where customer_id = ${customer_id} and id = ${id}`
+    where customer_id = ${customerId} and id = any(${ids}::uuid[])`
 }
 
 /** Removes what else was set up for a deleted customer, once all its monitors are detached. */

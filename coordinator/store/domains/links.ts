@@ -32,8 +32,8 @@ export async function linkDomains(sql: Sql, monitors: Linked[]): Promise<void> {
 }
 
 /** The domain is deleted only when its next check is due, so a recreated monitor keeps its history. */
-export async function unlinkDomain(sql: Sql, monitorId: string): Promise<void> {
-  await sql`delete from domain_monitors where monitor_id = ${monitorId}`
+export async function unlinkDomains(sql: Sql, monitorIds: string[]): Promise<void> {
+  await sql`delete from domain_monitors where monitor_id = any(${monitorIds}::uuid[])`
 }
 
 /** `is_bad`: the monitor's own messages have a confirmed problem. */

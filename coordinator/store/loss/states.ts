@@ -74,8 +74,9 @@ export async function postponeLossReview(
 }
 
 /** Earlier losses stay in the rate, but open no warning. */
-export async function settleLosses(sql: Sql, { monitor_id }: OfMonitor): Promise<void> {
-  await sql`update loss_states set loss = null, settled_at = now() where monitor_id = ${monitor_id}`
+export async function settleLosses(sql: Sql, monitorIds: string[]): Promise<void> {
+  await sql`
+    update loss_states set loss = null, settled_at = now() where monitor_id = any(${monitorIds}::uuid[])`
 }
 
 export async function lossOfMonitors(sql: Sql, monitorIds: string[]): Promise<Map<string, Loss>> {

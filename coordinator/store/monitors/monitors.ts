@@ -9,10 +9,11 @@ import type { ConfirmationMode } from '../../core/evaluation/evidence.ts'
 import type { Wish } from '../../core/monitors/settings/wish.ts'
 import { setupMsMax } from '../../core/warnings/kinds/monitor/never-passed.ts'
 import { databaseNowMs } from '../db/clock.ts'
-import type { Sql } from '../db/connection.ts'
-import { ofCustomer, type Whose } from '../db/listing.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { eachMonitor, ofCustomer, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { linkDomains, unlinkDomain } from '../domains/links.ts'
+import { linkDomains, unlinkDomains } from '../domains/links.ts'
+import { fleetDigest, reviewDigest } from '../fleet/reviews.ts'
 import type { Tables } from '../tables.ts'
 import { scheduleReviews } from '../warnings/reviews.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
@@ -20,18 +21,30 @@ import type { Basis } from './derivation.ts'
 import { kindsWith } from './mail-kinds.ts'
 import { identifierColumns, settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
-import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
+import { insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
 
 /** Each setting has the column of its name. */
 export type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings> & { wish: Wish }
-type IdentifiedMonitor = StoredMonitor &
+export type IdentifiedMonitor = StoredMonitor &
   MonitorIdentifiers &
   Pick<Tables['monitors'], 'team_policy_id' | 'overdue_s'>
 
+/** `delay_s`: how long its assignments wait. By default they are due at once. */
+export type Paced = { delay_s?: number }
+
+const afterDelay = (sql: Sql): Part => sql`statement_timestamp() + delay_s * interval '1 second'`
+/** A monitor that waits counts as reviewed, or the review would assign it sooner. */
+const asReviewed = (sql: Sql): Part => reviewDigest(sql, fleetDigest(sql))
+
 /** Adds the monitors with their states, and marks them to be assigned. */
-export async function insertMonitors(sql: Sql, monitors: (StoredMonitor & Partial<Basis>)[]): Promise<void> {
-  if (monitors.length === 0) return
+export async function insertMonitors(
+  sql: Sql,
+  added: readonly (Paced & { monitor: StoredMonitor & Partial<Basis> })[],
+): Promise<void> {
+  if (added.length === 0) return
+  const monitors = added.map(({ monitor }) => monitor)
+  const delays = added.map(({ delay_s = 0 }) => ({ delay_s }))
   const nowMs = await databaseNowMs(sql)
   const state = initialMonitorState(nowMs)
   // Settings that are left out get the defaults of their columns.
@@ -41,9 +54,11 @@ export async function insertMonitors(sql: Sql, monitors: (StoredMonitor & Partia
   const offset = sql`abs(hashtext(coalesce(mail_system_id, id)::text) % ${dayMs}) * interval '1 ms'`
   await sql`
     with added as (
-      insert into monitors (epoch_at, ${columns})
-      select ${nowMs}::timestamptz - ${offset}, ${columns}
-      from jsonb_populate_recordset(null::monitors, ${sql.json(monitors)})
+      insert into monitors (epoch_at, assign_at, reviewed_for, ${columns})
+      select ${nowMs}::timestamptz - ${offset}, case when delay_s > 0 then ${afterDelay(sql)} else now() end,
+        case when delay_s > 0 then ${asReviewed(sql)} else '' end, ${columns}
+      from rows from (jsonb_populate_recordset(null::monitors, ${sql.json(monitors)}),
+        jsonb_to_recordset(${sql.json(delays)}) as (delay_s int)) m
       returning customer_id, id)
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
     select customer_id, id, ${sql.json(state)}, ${state.decision}, ${state.reason}, ${state.decision_since_ms}
@@ -70,54 +85,89 @@ export async function lockMonitorForChange(
   id: string,
 ): Promise<IdentifiedMonitor | undefined> {
   const [monitor] = await sql<IdentifiedMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)}, m.wish, ${identifierColumns(sql)},
-      m.team_policy_id, m.overdue_s
-    from monitors m
-    where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
-    for no key update`
+    ${lockWhere(sql, sql`m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`)}`
   return monitor
 }
 
+/** `lockMonitorForChange` for each in turn. Deleted ones are left out. */
+export const lockMonitorsForChange = (sql: Sql, keys: readonly MonitorKey[]) => sql<IdentifiedMonitor[]>`
+  select locked.* from (${keyRows(sql, keys)}) wanted,
+    lateral (${lockWhere(sql, sql`m.customer_id = wanted.customer_id and m.id = wanted.id`)}) locked`
+
+const keyRows = (sql: Sql, keys: readonly MonitorKey[]): Part => sql`select * from ${eachMonitor(sql, keys)}`
+
+const lockWhere = (sql: Sql, which: Part): Part => sql`
+  select m.id, m.customer_id, ${settingColumns(sql)}, m.wish, ${identifierColumns(sql)},
+    m.team_policy_id, m.overdue_s
+  from monitors m where ${which} and deleted_at is null for no key update`
+
 /**
- * Writes all settings. `reassign`: a setting that probes need has changed, so a new generation of assignments
- * is due. `moved`: the target has changed, so results for the old one are disregarded
- * (flow/monitors/target.ts). `edited`: anything in the target has, such as its password, so it is tested at
- * once. `review`: it may want other probes than before.
+ * `reassign`: a setting that probes need has changed, so a new generation of assignments is due. `moved`: the
+ * target has changed, so results for the old one are disregarded (flow/monitors/target.ts). `edited`:
+ * anything in the target has, such as its password, so it is tested at once. `review`: it may want other
+ * probes than before.
  */
-export async function replaceMonitor(
-  sql: Sql,
-  { id, customer_id, overdue_s: _, ...settings }: StoredMonitor & Partial<Basis & { overdue_s: number }>,
-  { reassign, moved, edited, review }: Record<'reassign' | 'moved' | 'edited' | 'review', boolean>,
-): Promise<void> {
+type Replacement = Paced &
+  Record<'reassign' | 'moved' | 'edited' | 'review', boolean> & {
+    monitor: StoredMonitor & Partial<Basis & { overdue_s: number }>
+  }
+
+/** Writes all settings. A column that a monitor lacks keeps its value. */
+export async function replaceMonitors(sql: Sql, replacements: readonly Replacement[]): Promise<void> {
+  const monitors = replacements.map(({ monitor }) => monitor)
+  const given = new Set(monitors.flatMap((monitor) => Object.keys(monitor)))
+  const columns = sql`${sql([...given.difference(new Set(['id', 'customer_id', 'overdue_s']))].toSorted())}`
+  const rows = replacements.map(({ monitor, reassign, edited, review, delay_s }) => {
+    return { id: monitor.id, monitor, reassign, edited, review, delay_s }
+  })
+  const waits = sql`delay_s > 0 and (reassign or assign_at is not null)`
   await sql`
-    update monitors set ${sql(settings)}
-      ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
-      ${moved ? sql`, target_generation = generation + 1, overdue_s = default` : sql``}
-      ${moved ? sql`, joined = '{}', trials = '{}'` : sql``}
-      ${edited ? sql`, edit_generation = generation + 1, edited_at = now()` : sql``}
-      ${review ? sql`, reviewed_for = ''` : sql``}
-    where customer_id = ${customer_id} and id = ${id}`
-  if (moved) {
+    update monitors m set (${columns}) = (select ${columns} from jsonb_populate_record(m, r.monitor)),
+      generation = generation + reassign::int,
+      assign_at = case when ${waits} then ${afterDelay(sql)} when reassign then now() else assign_at end,
+      edit_generation = case when edited then generation + 1 else edit_generation end,
+      edited_at = case when edited then now() else edited_at end,
+      reviewed_for = case when ${waits} then ${asReviewed(sql)} when review then '' else reviewed_for end
+    from jsonb_to_recordset(${sql.json(rows)})
+      as r (id uuid, monitor jsonb, reassign boolean, edited boolean, review boolean, delay_s int)
+    where m.id = any(${monitors.map(({ id }) => id)}::uuid[]) and m.id = r.id`
+  for (const { monitor } of replacements.filter(({ moved }) => moved)) {
+    const { id, customer_id } = monitor
+    await sql`
+      update monitors set target_generation = generation, overdue_s = default, joined = '{}', trials = '{}'
+      where customer_id = ${customer_id} and id = ${id}`
     await leaveTarget(sql, { customer_id, monitor_id: id })
-    await unlinkDomain(sql, id)
-    await linkDomains(sql, [{ id, customer_id, ...settings }])
+    await unlinkDomains(sql, [id])
+    await linkDomains(sql, [monitor])
   }
 }
 
-/** Without a state row the monitor is never evaluated again, even if results still arrive. */
-export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
-  await deleteRouteCheck(sql, { customer_id: customerId, monitor_id: id })
-  await unlinkDomain(sql, id)
-  await closeWarnings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
+/** Locks the states, in the same order as result ingestion. Returns the monitors with an open incident. */
+export async function lockStatesForDeletion(sql: Sql, keys: readonly MonitorKey[]) {
+  const states = await sql<Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'>[]>`
+    select customer_id, monitor_id, incident_id from monitor_states
+    where (customer_id, monitor_id) in (${keyRows(sql, keys)}) order by customer_id, monitor_id for update`
+  return states.filter(({ incident_id }) => incident_id !== null)
+}
+
+/** Without a state row a monitor is never evaluated again, even if results still arrive. */
+export async function deleteMonitors(sql: Sql, keys: readonly MonitorKey[]): Promise<void> {
+  const ids = keys.map(({ id }) => id)
+  const these = keyRows(sql, keys)
+  await sql`delete from route_surveys where (customer_id, monitor_id) in (${these})`
+  await unlinkDomains(sql, ids)
+  await closeWarnings(sql, ids, 'monitor_deleted')
   // Reports still cover its history, and need its last pause and its first passed test.
-  await endPause(sql, { customer_id: customerId, id })
+  const paused = await sql<MonitorKey[]>`
+    select customer_id, id from monitors where (customer_id, id) in (${these}) and pause is not null`
+  for (const monitor of paused) await endPause(sql, monitor)
   await sql`
     with state as (
-      delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}
-      returning watched_since)
-    update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,
-      team_policy_id = null, was_watched_since = (select watched_since from state)
-    where customer_id = ${customerId} and id = ${id}`
+      delete from monitor_states where (customer_id, monitor_id) in (${these})
+      returning monitor_id, watched_since)
+    update monitors m set deleted_at = now(), assign_at = now(), generation = generation + 1,
+      team_policy_id = null, was_watched_since = (select watched_since from state where monitor_id = m.id)
+    where (customer_id, id) in (${these})`
 }
 
 /**

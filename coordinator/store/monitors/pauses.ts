@@ -23,7 +23,7 @@ export async function beginPause(
       pause = ${sql.json(pause)}::jsonb
         || jsonb_strip_nulls(jsonb_build_object('since_ms', pause->'since_ms'))
     where customer_id = ${customer_id} and id = ${id}`
-  await closeWarnings(sql, { customer_id, monitor_id: id }, 'monitor_paused')
+  await closeWarnings(sql, [id], 'monitor_paused')
 }
 
 /** False if it was not paused. */

@@ -77,7 +77,3 @@ export async function expediteRouteCheck(sql: Sql, { customer_id, monitor_id }: 
   await sql`
     update route_surveys set due_at = now() where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
 }
-
-export async function deleteRouteCheck(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
-  await sql`delete from route_surveys where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
-}

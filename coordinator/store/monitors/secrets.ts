@@ -6,11 +6,18 @@ import type { Tables } from '../tables.ts'
 export type SecretName = Pick<Tables['secrets'], 'customer_id' | 'id'>
 export type EncryptedSecret = SecretName & Pick<Tables['secrets'], 'key_id' | 'box'>
 
-export async function insertSecret(
-  sql: Sql,
-  secret: EncryptedSecret & { is_oauth?: boolean },
-): Promise<void> {
-  await sql`insert into secrets ${sql(secret)}`
+type NewSecret = EncryptedSecret & { is_oauth?: boolean }
+
+export const insertSecret = (sql: Sql, secret: NewSecret): Promise<void> => insertSecrets(sql, [secret])
+
+export async function insertSecrets(sql: Sql, secrets: readonly NewSecret[]): Promise<void> {
+  if (secrets.length === 0) return
+  const rows = secrets.map((secret) => ({ ...secret, box: Buffer.from(secret.box).toString('base64') }))
+  await sql`
+    insert into secrets (customer_id, id, key_id, box, is_oauth)
+    select customer_id, id, key_id, decode(box, 'base64'), is_oauth is true
+    from jsonb_to_recordset(${sql.json(rows)})
+      as given (customer_id uuid, id uuid, key_id text, box text, is_oauth boolean)`
 }
 
 export async function findSecret(sql: Sql, name: SecretName): Promise<EncryptedSecret | undefined> {
@@ -20,9 +27,17 @@ export async function findSecret(sql: Sql, name: SecretName): Promise<EncryptedS
   return secret
 }
 
-export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly string[]): Promise<void> {
-  if (ids.length > 0)
-    await sql`delete from secrets where customer_id = ${customerId} and id = any(${ids}::uuid[])`
+export const deleteSecrets = (sql: Sql, customer_id: string, ids: readonly string[]): Promise<void> =>
+  deleteNamedSecrets(
+    sql,
+    ids.map((id) => ({ customer_id, id })),
+  )
+
+export async function deleteNamedSecrets(sql: Sql, names: readonly SecretName[]): Promise<void> {
+  if (names.length === 0) return
+  await sql`
+    delete from secrets where (customer_id, id) in (select * from
+      unnest(${names.map((one) => one.customer_id)}::uuid[], ${names.map((one) => one.id)}::uuid[]))`
 }
 
 /** `secretsOf` of common/wire/assignment.ts in SQL. */

@@ -25,7 +25,7 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
   await sql`update loss_states set extra_tests = default where ${ofMonitor}`
   await forgetRoutes(sql, { customer_id, monitor_id })
   await forgetJunk(sql, { customer_id, monitor_id })
-  await closeWarnings(sql, { customer_id, monitor_id }, 'target_changed')
+  await closeWarnings(sql, [monitor_id], 'target_changed')
   await sql`
     insert into pending_spans (customer_id, monitor_id, start_at)
     select customer_id, monitor_id, now() from monitor_states

@@ -68,11 +68,11 @@ export const findMonitorWarnings = (sql: Sql, ids: string[]): Promise<MonitorWar
 export const findWarnings = (sql: Sql, whose: Whose, ids: string[]): Promise<WarningRow[]> =>
   sql<WarningRow[]>`${warningRows(sql, whose, subjectTypes)} and f.id = any(${ids}::uuid[])`
 
-/** The warnings whose end is still to be sent: of one monitor, or else of the customer's other subjects. */
-export const findUnendedWarnings = (sql: Sql, customerId: string, monitorId: string | null) =>
+/** The warnings whose end is still to be sent: of these monitors, or of the customer's other subjects. */
+export const findUnendedWarnings = (sql: Sql, customerId: string, monitorIds: string[] | null) =>
   sql<WarningRow[]>`
     ${warningRows(sql, null, subjectTypes)} and f.customer_id = ${customerId} and f.notified
-      and ${monitorId === null ? sql`f.monitor_id is null` : sql`f.monitor_id = ${monitorId}`}
+      and ${monitorIds === null ? sql`f.monitor_id is null` : sql`f.monitor_id = any(${monitorIds}::uuid[])`}
     order by f.id`
 
 export const findWarning = async (sql: Sql, whose: Whose, id: string): Promise<WarningRow | undefined> =>

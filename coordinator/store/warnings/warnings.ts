@@ -148,14 +148,14 @@ export async function acknowledgeWarnings(
   await announceWarnings(sql, acknowledged)
 }
 
-/** Returns how many were open. The caller asks for the review, which notifies everybody who was warned. */
+/** Returns those that were open. The caller asks for the review, which notifies everybody who was warned. */
 export async function closeWarningsOf(
   sql: Sql,
   subject: 'monitor' | 'reporter' | 'destination',
   ids: readonly string[],
   reason: CloseReason,
-): Promise<number> {
-  if (ids.length === 0) return 0
+): Promise<Announced[]> {
+  if (ids.length === 0) return []
   const kept = reason === 'target_changed' ? kindsAwaitingPass : []
   const closed = await sql<Announced[]>`
     update findings f set closed_at = now(), close_reason = ${reason}
@@ -163,14 +163,15 @@ export async function closeWarningsOf(
       and ${isAbout(sql, [subject])} and f.kind <> all(${kept}::text[])
     returning customer_id, id, kind, ${subjectId(sql)}`
   await announceWarnings(sql, closed)
-  return closed.length
+  return closed
 }
 
-/** Closes the open warnings of a monitor, and asks for the review. */
-export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
-  await settleLosses(sql, monitor)
-  if ((await closeWarningsOf(sql, 'monitor', [monitor.monitor_id], reason)) > 0)
-    await requestReview(sql, monitor)
+/** Closes the open warnings of these monitors, and asks for their reviews. */
+export async function closeWarnings(sql: Sql, monitorIds: string[], reason: CloseReason): Promise<void> {
+  await settleLosses(sql, monitorIds)
+  const closed = await closeWarningsOf(sql, 'monitor', monitorIds, reason)
+  for (const [monitor_id, customer_id] of new Map(closed.map((one) => [one.subject_id, one.customer_id])))
+    await requestReview(sql, { customer_id, monitor_id })
 }
 
 /** The same for one kind, on all monitors. */
@@ -189,8 +190,8 @@ export async function closeWarningsOfKind(
   await announceWarnings(sql, closed)
 }
 
-export async function deleteWarnings(sql: Sql, monitorId: string): Promise<void> {
-  await sql`delete from findings where monitor_id = ${monitorId}`
+export async function deleteWarnings(sql: Sql, monitorIds: string[]): Promise<void> {
+  await sql`delete from findings where monitor_id = any(${monitorIds}::uuid[])`
 }
 
 export type Announced = Pick<StoredWarning, 'customer_id' | 'subject_id' | 'id' | 'kind'>

@@ -8,7 +8,7 @@ import { slotStartMs } from '../../../common/timetable.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
 import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
-import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
+import { deleteMonitors } from '../../../coordinator/store/monitors/monitors.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { recordingLogger } from '../../support/probe/probe-parts.ts'
@@ -226,7 +226,7 @@ describe('a changed monitor', () => {
   test('that is deleted stops at once on all probes', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
-    await deleteMonitor(monitor.sql, monitor.customerId, monitor.id)
+    await deleteMonitors(monitor.sql, [{ customer_id: monitor.customerId, id: monitor.id }])
     await assign()
     expect(await status()).toEqual([])
     const nowMs = Date.now()

@@ -6,7 +6,7 @@ import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
+import { deleteMonitors } from '../../../coordinator/store/monitors/monitors.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { orderRouteChecks } from '../../support/coordinator/queues.ts'
@@ -151,7 +151,7 @@ describe('a route check', () => {
   })
 
   test('is not run for a deleted monitor', async () => {
-    await deleteMonitor(monitor.sql, monitor.customerId, monitor.id)
+    await deleteMonitors(monitor.sql, [{ customer_id: monitor.customerId, id: monitor.id }])
     expect(await nextDueS()).toBeUndefined()
   })
 })

@@ -8,7 +8,7 @@ import type { Readiness } from '../../../coordinator/core/operations/readiness/r
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { outageInOneLine } from '../../../coordinator/process/outage-log.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
-import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
+import { deleteMonitors } from '../../../coordinator/store/monitors/monitors.ts'
 import { sendDue } from '../../support/alerting/phone-links.ts'
 import { adminSession } from '../../support/database/address.ts'
 import { freshDatabase } from '../../support/database/database.ts'
@@ -25,7 +25,7 @@ test('each scrape counts the current monitors', async () => {
   const first = await WatchedMonitor.create(own)
   await WatchedMonitor.create(own, { beside: first })
   expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 2')
-  await deleteMonitor(first.sql, first.customerId, first.id)
+  await deleteMonitors(first.sql, [{ customer_id: first.customerId, id: first.id }])
   expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 1')
 })
 

@@ -128,7 +128,7 @@ export class WatchedMonitor {
       ...settings,
     }
     await insertMonitors(world.sql, [
-      { ...monitor, id: world.id, customer_id: world.customerId, wish: derivedOf(monitor) },
+      { monitor: { ...monitor, id: world.id, customer_id: world.customerId, wish: derivedOf(monitor) } },
     ])
     await world.sql`update monitors set assign_at = null where id = ${world.id}`
     world.#target = settings.target ?? world.#target

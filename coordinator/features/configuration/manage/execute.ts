@@ -23,14 +23,14 @@ import type { Actor, ById, Tx } from '../../../manage/actor.ts'
 import { changeContact, createContact, removeContact } from '../../../manage/alerting/contacts.ts'
 import { changePolicy, createPolicy, removePolicy } from '../../../manage/alerting/escalation-policies.ts'
 import { changeSchedule, createSchedule, removeSchedule } from '../../../manage/alerting/schedules.ts'
-import { RequestError } from '../../../manage/errors.ts'
+import { found, RequestError } from '../../../manage/errors.ts'
 import {
   changeMailSystem,
   createMailSystem,
   removeMailSystem,
 } from '../../../manage/monitors/mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../../../manage/monitors/maintenance-windows.ts'
-import { createMonitor, removeMonitor } from '../../../manage/monitors/monitors.ts'
+import { createMonitor, removeLockedMonitors, removeMonitor } from '../../../manage/monitors/monitors.ts'
 import type { Written } from '../../../manage/monitors/write.ts'
 import { readExcess } from '../../../store/access/customer-limits.ts'
 import { updateCustomer } from '../../../store/access/customers.ts'
@@ -47,7 +47,7 @@ import { mapReferences } from '../core/references.ts'
 import { refreshStatistics } from '../store/statistics.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { errorsAt, type Plan, type PlanStep } from './plan.ts'
-import { isMoved, paceMonitors, writeMonitors, writeMovedMonitor } from './write-monitors.ts'
+import { isMoved, lockMonitorsOf, writeMonitors, writeMovedMonitor } from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
 type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
@@ -109,7 +109,6 @@ export async function execute(
   // the rejection.
   const isWritten = run.errors.length === 0
   const written = isWritten ? await run.writeMonitors(monitors) : []
-  await paceMonitors(tx, written)
   if (isWritten && steps.filter(({ action }) => action === 'create').length >= manyCreated)
     await refreshStatistics(tx.sql)
   await run.each(of('create', 'maintenance_windows'))
@@ -117,7 +116,10 @@ export async function execute(
   for (const action of ['delete', 'change', 'create'] as const) await run.each(of(action, 'status_pages'))
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])
-  await run.each(of('delete', 'maintenance_windows', 'monitors'))
+  await run.each(of('delete', 'maintenance_windows'))
+  const doomed = await lockMonitorsOf(tx, of('delete', 'monitors'))
+  await run.each(of('delete', 'monitors'), async ({ id }) => void found(doomed.get(id), 'monitor'))
+  await removeLockedMonitors(tx, actor, [...doomed.values()])
   if (!isWritten) return { errors: run.errors, written: [], moved: [] }
   await run.each(of('change', 'customers'))
   await run.each(of('delete', 'customers', 'service_levels', ...small.toReversed()))
@@ -211,9 +213,9 @@ class Run {
   #withIds(step: PlanStep): PlanStep | undefined {
     let isComplete = true
     const real = (id: string) => {
-      const found = isPlaceholder(id) ? this.createdIds.get(id) : id
-      isComplete &&= found !== undefined
-      return found ?? id
+      const known = isPlaceholder(id) ? this.createdIds.get(id) : id
+      isComplete &&= known !== undefined
+      return known ?? id
     }
     const resolved = {
       ...step,

@@ -1,6 +1,6 @@
 /**
  * Creates and changes monitors in bulk. The plan has validated them, so this skips the per-monitor reads of
- * `createMonitor` and `changeMonitor`, and pipelines the statements.
+ * `createMonitor` and `changeMonitor`, and writes many in one statement.
  */
 
 import { MailscoutError } from '../../../../common/errors.ts'
@@ -18,14 +18,12 @@ import { settle } from '../../../manage/monitors/wishes.ts'
 import {
   type Attached,
   auditNew,
-  inGroups,
   type Written,
-  writeChange,
+  writeChanges,
   writeNew,
 } from '../../../manage/monitors/write.ts'
 import { readLevelsOf } from '../../../store/monitors/derivation.ts'
-import { spreadAssignments } from '../../../store/monitors/monitor-changes.ts'
-import { lockMonitorForChange } from '../../../store/monitors/monitors.ts'
+import { type IdentifiedMonitor, lockMonitorsForChange } from '../../../store/monitors/monitors.ts'
 import type { SavedMonitor } from './compare.ts'
 import type { PlanStep } from './plan.ts'
 
@@ -33,6 +31,8 @@ type Given = Omit<Described, 'target'> & Required<Attached> & Pick<NewMonitorReq
 type Stored = SavedMonitor & Required<Attached>
 
 const perStatement = 500
+const assignedAtOnce = 50
+const assignEveryS = 2
 
 /** Whether the monitor gets another target, which resets its state and closes its incident. */
 export function isMoved({ fields, before }: PlanStep): boolean {
@@ -54,40 +54,73 @@ export async function writeMonitors(
     tx.sql,
     [...changed, ...created].map(({ owner }) => owner ?? ''),
   )
-  const take = (step: PlanStep, before?: Locked) => {
+  const take = (step: PlanStep, before?: IdentifiedMonitor) => {
     const given = step.fields as Given
     const { target, secret } = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime), before?.target)
     const key = { id: before?.id ?? uuidv7(tx.runtime), customer_id: step.owner ?? '' }
     const monitor = { ...columnsOf({ ...given, target }), ...key }
     return { monitor, secret, level: levelOf(key.customer_id), ...(before && { before }) }
   }
-  const wanted = [
-    ...(await inGroups(changed, async (step) => take(step, await lockPlanned(tx, step)))),
-    ...created.map((step) => take(step)),
-  ]
+  const wanted = []
+  for (const steps of batchesOf(changed)) {
+    const locked = await lockPlanned(tx, steps)
+    wanted.push(...steps.map((step, index) => take(step, locked[index])))
+  }
+  for (const step of created) wanted.push(take(step))
   const settled = await settle(tx, wanted)
-  const writes = wanted.map((one, index) => ({ ...one, monitor: found(settled[index], 'monitor').monitor }))
-  const written = await inGroups(writes.slice(0, changed.length), ({ before, monitor: after, secret }) => {
-    const was = found(before, 'monitor')
-    return writeChange(tx, actor, { before: was, after, secret, logged: changedFields(was, after) })
+  // Probes need a changed password at once, because the old one is deleted.
+  const delays = spread(wanted.filter(({ before, secret }) => !(before && secret)))
+  const writes = wanted.map((one, index) => {
+    const { monitor } = found(settled[index], 'monitor')
+    return { before: one.before, secret: one.secret, monitor, delay_s: delays.get(one) ?? 0 }
   })
-  for (let first = changed.length; first < writes.length; first += perStatement) {
-    const added = writes.slice(first, first + perStatement)
+  const written: Written[] = []
+  for (const batch of batchesOf(writes.slice(0, changed.length))) {
+    const changes = batch.map(({ before, monitor: after, secret, delay_s }) => {
+      const was = found(before, 'monitor')
+      return { before: was, after, secret, delay_s, logged: changedFields(was, after) }
+    })
+    written.push(...(await writeChanges(tx, actor, changes)))
+  }
+  for (const added of batchesOf(writes.slice(changed.length))) {
+    const monitors = added.map(({ monitor }) => monitor)
     await writeNew(tx, added)
-    await inGroups(added, ({ monitor }) => auditNew(tx, actor, monitor))
-    for (const { monitor } of added) written.push({ id: monitor.id, customer_id: monitor.customer_id })
+    await auditNew(tx, actor, monitors)
+    for (const { id, customer_id } of monitors) written.push({ id, customer_id })
   }
   return written
 }
 
-type Locked = NonNullable<Awaited<ReturnType<typeof lockMonitorForChange>>>
+/**
+ * The seconds until each is assigned. A probe tests each new monitor immediately, and thousands of such tests
+ * would saturate its link and delay the results of other monitors. The last come first, because a delay
+ * counts from the write, and would otherwise be over by the commit.
+ */
+const spread = <T>(monitors: readonly T[]): Map<T, number> =>
+  new Map(monitors.toReversed().map((one, index) => [one, Math.floor(index / assignedAtOnce) * assignEveryS]))
 
-async function lockPlanned(tx: Tx, step: PlanStep): Promise<Locked> {
-  const planned = step.before as Stored
-  const before = await lockMonitorForChange(tx.sql, step.owner ?? '', step.id)
-  if (before === undefined || differences(columnsOf(before), columnsOf(planned)).length > 0)
-    throw new MailscoutError('CONFLICT', `The monitor "${planned.name}" was changed meanwhile: try again`)
-  return before
+function* batchesOf<T>(items: readonly T[]): Generator<T[]> {
+  for (let first = 0; first < items.length; first += perStatement)
+    yield items.slice(first, first + perStatement)
+}
+
+/** By id. One that was deleted meanwhile is missing. */
+export async function lockMonitorsOf({ sql }: Tx, steps: readonly PlanStep[]) {
+  const keys = steps.map(({ id, owner }) => ({ id, customer_id: owner ?? '' }))
+  const locked = keys.length === 0 ? [] : await lockMonitorsForChange(sql, keys)
+  return new Map(locked.map((one) => [one.id, one]))
+}
+
+/** In the order of the steps. */
+async function lockPlanned(tx: Tx, steps: readonly PlanStep[]): Promise<IdentifiedMonitor[]> {
+  const locked = await lockMonitorsOf(tx, steps)
+  return steps.map((step) => {
+    const planned = step.before as Stored
+    const before = locked.get(step.id)
+    if (before === undefined || differences(columnsOf(before), columnsOf(planned)).length > 0)
+      throw new MailscoutError('CONFLICT', `The monitor "${planned.name}" was changed meanwhile: try again`)
+    return before
+  })
 }
 
 /** For the audit log. Null is a value that was released. */
@@ -106,16 +139,6 @@ function changedFields(before: Stored, after: Stored): object {
 export function writeMovedMonitor(tx: Tx, actor: Actor, { wish, ...fields }: Given & { id: string }) {
   return changeMonitor(tx, actor, { ...fields, ...wish, set_fields: setFields(wish) })
 }
-
-/**
- * Spreads the assignments over time, except for monitors with a new password. Probes need that at once,
- * because the old one is deleted.
- */
-export const paceMonitors = ({ sql }: Tx, written: readonly Written[]): Promise<void> =>
-  spreadAssignments(
-    sql,
-    written.filter(({ change }) => !change?.hasNewSecret),
-  )
 
 /** Without the derived settings, which may change at any time. */
 function columnsOf(row: Described & Required<Attached>) {
