@@ -47,10 +47,11 @@ export function diagnoseFailure(
       advice: 'The server does not know this address. Check its spelling, or create it.',
     })
   const topic = rejectionTopicOf(detail.dsn_status, facts.response ?? '')
+  const remedy = topic && remedies[topic]
   if (outcome === 'blocked')
     return instead('UNKNOWN', {
       reason: `the server rejects this machine: ${facts.response}`,
-      advice: (topic && remedies[topic]) ?? useAccount,
+      advice: remedy ?? useAccount,
     })
   if (outcome === 'deferred' && namesGreylisting(facts.response ?? ''))
     return instead('UNKNOWN', { advice: 'The server greylists this machine. Try again in five minutes.' })
@@ -64,7 +65,7 @@ export function diagnoseFailure(
       reason: detail.reason ?? diagnosis.reason,
       advice: facts.code === 'search_unfinished' ? diagnosis.advice : "Check this machine's network.",
     })
-  if (isAboutSender && detail.direction === 'outgoing' && detail.stage !== 'auth')
+  if (remedy === useFrom && detail.direction === 'outgoing' && detail.stage !== 'auth')
     return instead('CRITICAL', { advice: 'Set --from to an address that this account may send as.' })
   const isSilent = detail.stage === 'connect' && detail.reason_code === 'timed_out'
   if (isSilent && diagnosis.step === 'mx')

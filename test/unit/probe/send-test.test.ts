@@ -1,5 +1,7 @@
 /** The parts of `mailscout send-test` that need no server. The system case `send-test` has real ones. */
 import { expect, test } from 'vitest'
+import { diagnoseFailure } from '../../../bin/send-test/diagnose.ts'
+import { monitorOf } from '../../../bin/send-test/report.ts'
 import { runSendTest } from '../../../bin/send-test/run.ts'
 import { readMessage } from '../../../common/mail/message.ts'
 import { parseSendTestArguments } from '../../../probe/cli/send-test/arguments.ts'
@@ -42,6 +44,17 @@ test.each([
     3,
     expect.stringMatching(new RegExp(`^UNKNOWN - (?!.*hunter2).*(${why})`)),
   ])
+})
+
+test.each([
+  ['blocked', '504 5.5.2 <nagios1>: Helo command rejected: need fully-qualified hostname', {}, 'Set --helo'],
+  ['blocked', '550 5.7.23 SPF check failed', {}, 'Set --from to an address that may send from this machine'],
+  ['refused', '553 5.7.1 Sender address rejected', { direction: 'outgoing' }, 'this account may send as'],
+] as const)('a test that is %s with %s gets its remedy', (outcome, server_words, more, advice) => {
+  const detail = { stage: 'rcpt', server_words, ...more }
+  const monitor = monitorOf(parseSendTestArguments([address, '--mailbox', 'mx']))
+  const { diagnosis } = diagnoseFailure({ id: 'one', outcome, detail, times: {}, stages: [] }, monitor, 1000)
+  expect(diagnosis.advice).toContain(advice)
 })
 
 test("a run knows its own message and its forward, leaves a parallel run's, and deletes an old one", () => {
