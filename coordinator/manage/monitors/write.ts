@@ -134,11 +134,19 @@ export async function finishWrites({ sql }: Tx, written: readonly Written[]): Pr
   for (const id of new Set(reviewed)) await reviewAfterEdit(sql, id)
 }
 
-function storeSecrets({ sql, secretKeys }: Tx, all: readonly { monitor: MonitorKey; secret: Secret }[]) {
-  const boxes = all.flatMap(({ monitor: { customer_id }, secret }) => {
-    if (secret === undefined) return []
-    const { id, text, is_oauth } = secret
-    return { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth }
-  })
-  return insertSecrets(sql, boxes)
+async function storeSecrets(
+  { sql, secretKeys }: Tx,
+  all: readonly { monitor: MonitorKey; secret: Secret }[],
+) {
+  const given = all.flatMap(({ monitor, secret }) =>
+    secret ? { ...secret, owner: monitor.customer_id } : [],
+  )
+  if (given.length === 0) return
+  // Once, because it reads files and derives the keys.
+  const keys = secretKeys()
+  const boxes = given.map(({ owner, id, text, is_oauth }) => ({
+    ...keys.encrypt({ customer_id: owner, id }, text),
+    is_oauth,
+  }))
+  await insertSecrets(sql, boxes)
 }

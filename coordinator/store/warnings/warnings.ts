@@ -170,8 +170,8 @@ export async function closeWarningsOf(
 export async function closeWarnings(sql: Sql, monitorIds: string[], reason: CloseReason): Promise<void> {
   await settleLosses(sql, monitorIds)
   const closed = await closeWarningsOf(sql, 'monitor', monitorIds, reason)
-  for (const [monitor_id, customer_id] of new Map(closed.map((one) => [one.subject_id, one.customer_id])))
-    await requestReview(sql, { customer_id, monitor_id })
+  const owners = new Map(closed.map((one) => [one.subject_id ?? '', one.customer_id]))
+  for (const [monitor_id, customer_id] of owners) await requestReview(sql, { customer_id, monitor_id })
 }
 
 /** The same for one kind, on all monitors. */
