@@ -23,9 +23,10 @@ const keywordsMax = 100
 
 const lineFeed = 0x0a
 const carriageReturn = 0x0d
+const noBytes = Buffer.alloc(0)
 
 export class SmtpReplyParser {
-  #line: Buffer = Buffer.alloc(0)
+  #line: Buffer = noBytes
   #code: number | undefined
   #lines: string[] = []
   #replyBytes = 0
@@ -50,30 +51,26 @@ export class SmtpReplyParser {
   /** The replies completed by `chunk`. The result does not depend on how the bytes are cut into chunks. */
   push(chunk: Uint8Array): SmtpReply[] {
     const replies: SmtpReply[] = []
-    let rest: Buffer = this.#line.length === 0 ? Buffer.from(chunk) : Buffer.concat([this.#line, chunk])
-    this.#line = Buffer.alloc(0)
-    while (this.#error === undefined && rest.length > 0) {
-      const end = rest.indexOf(lineFeed)
-      if ((end < 0 ? rest.length : end) > replyLineBytesMax) {
+    const bytes = Buffer.concat([this.#line, chunk])
+    // By offsets, because a view for each line costs more than parsing it.
+    let start = 0
+    while (this.#error === undefined && start < bytes.length) {
+      const end = bytes.indexOf(lineFeed, start)
+      if ((end < 0 ? bytes.length : end) - start > replyLineBytesMax)
         this.#fail(`a line of more than ${replyLineBytesMax} bytes`)
-        break
-      }
-      if (end < 0) {
-        this.#line = rest
-        break
-      }
-      const reply = this.#takeLine(rest.subarray(0, end))
+      if (end < 0 || this.#error !== undefined) break
+      const reply = this.#takeLine(bytes, start, end)
       if (reply !== undefined) replies.push(reply)
-      rest = rest.subarray(end + 1)
+      start = end + 1
     }
+    this.#line = start < bytes.length && this.#error === undefined ? bytes.subarray(start) : noBytes
     return replies
   }
 
-  #takeLine(bytes: Buffer): SmtpReply | undefined {
-    this.#replyBytes += bytes.length + 1
+  #takeLine(bytes: Buffer, start: number, end: number): SmtpReply | undefined {
+    this.#replyBytes += end - start + 1
     if (this.#replyBytes > replyBytesMax) return this.#fail(`a reply of more than ${replyBytesMax} bytes`)
-    const withoutReturn = bytes.at(-1) === carriageReturn ? bytes.subarray(0, -1) : bytes
-    const line = printable(withoutReturn.toString('utf8'))
+    const line = printable(bytes.toString('utf8', start, bytes[end - 1] === carriageReturn ? end - 1 : end))
     // The text may be absent, separator and all: RFC 5321 §4.2 asks clients to accept a bare code.
     const match = /^([2-5]\d\d)(?:([ -])(.*))?$/.exec(line)
     if (match === null)
@@ -136,20 +133,21 @@ export type Capabilities = {
 
 /** What a server offers in its reply to EHLO (RFC 5321 §4.1.1.1); a HELO reply offers nothing. */
 export function parseCapabilities(reply: SmtpReply): Capabilities {
-  const offers = reply.lines.slice(1, keywordsMax + 1).map((line) => line.trim().toUpperCase().split(/[ =]+/))
-  const keywords = offers.map(([keyword]) => keyword ?? '').filter((keyword) => keyword !== '')
-  const parameters = (keyword: string) =>
-    offers.filter((offer) => offer[0] === keyword).flatMap((offer) => offer.slice(1))
-  const size = Number(parameters('SIZE')[0] ?? '0')
+  const offers = new Map<string, string[]>()
+  for (const line of reply.lines.slice(1, keywordsMax + 1)) {
+    const [keyword, ...parameters] = line.toUpperCase().match(/[^\s=]+/g) ?? []
+    if (keyword !== undefined) offers.set(keyword, offers.get(keyword)?.concat(parameters) ?? parameters)
+  }
+  const size = Number(offers.get('SIZE')?.[0] ?? '0')
   return {
-    name: (reply.lines[0] ?? '').split(' ')[0] ?? '',
-    starttls: keywords.includes('STARTTLS'),
-    dsn: keywords.includes('DSN'),
-    pipelining: keywords.includes('PIPELINING'),
-    eightBitMime: keywords.includes('8BITMIME'),
-    smtpUtf8: keywords.includes('SMTPUTF8'),
-    ...(keywords.includes('SIZE') ? { sizeMax: Number.isSafeInteger(size) && size > 0 ? size : 0 } : {}),
-    auth: [...new Set(parameters('AUTH'))],
-    keywords: [...new Set(keywords)],
+    name: (reply.lines[0] ?? '').split(' ', 1)[0] ?? '',
+    starttls: offers.has('STARTTLS'),
+    dsn: offers.has('DSN'),
+    pipelining: offers.has('PIPELINING'),
+    eightBitMime: offers.has('8BITMIME'),
+    smtpUtf8: offers.has('SMTPUTF8'),
+    auth: [...new Set(offers.get('AUTH'))],
+    keywords: [...offers.keys()],
+    ...(offers.has('SIZE') ? { sizeMax: Number.isSafeInteger(size) && size > 0 ? size : 0 } : {}),
   }
 }

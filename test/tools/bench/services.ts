@@ -45,6 +45,7 @@ const services: Record<string, Service> = {
     port: 25,
     tls: 'none',
     dialogue: ['expect: "^220 "', ...ehlo, 'send: "QUIT\\r"'],
+    cpuShare: 0.5,
   },
   starttls: {
     kind: 'smtp',
@@ -72,7 +73,7 @@ const services: Record<string, Service> = {
     tls: 'implicit',
     dialogue: ['expect: "^[*] OK"', 'send: "z LOGOUT\\r"'],
     implicitTls: true,
-    cpuShare: 0.8,
+    cpuShare: 0.7,
   },
   pop3: { kind: 'pop3', port: 110, tls: 'none', dialogue: ['expect: "^[+]OK"', 'send: "QUIT\\r"'] },
 }

@@ -12,6 +12,8 @@ const { plan, warmUp, round } = JSON.parse(process.argv[2] ?? '') as CheckOrder
 const checker = createChecker({
   runtime: systemRuntime,
   identity: { returnAddress: 'rt@eu.probe.test' },
+  // The exporter greets with the same name.
+  heloName: () => 'eu.probe.test',
   resolver: createResolver(),
   policy: createAddressPolicy(['10.77.0.0/16']),
   passwordOf: async () => '',
