@@ -54,8 +54,10 @@ export async function claimMonitorsToAssign(
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
         (select json_strip_nulls(to_json(plan))
           from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
-      from monitors m where ${isDue}
-      order by assign_at limit ${limit} for update skip locked`,
+      -- Locked first, or these columns would also be computed for each of the rows that are skipped.
+      from (
+        select * from monitors m where ${isDue} order by assign_at limit ${limit} for update skip locked) m
+      order by assign_at`,
     (row) => row.assign_at,
   )
   return rows.map((row) => ({ ...row, wanted: wantedLocations(row.wish, row) }))
