@@ -65,4 +65,8 @@ async function addPasses(sql: SqlPool, probes: readonly Enrolled[]): Promise<voi
   }
   await sql`select add_result_week(now() - interval '1 week')`
   await Promise.all(probes.map(add))
+  // As their assignment has noted long ago. Otherwise each monitor's first evaluation asks for another.
+  const joinedMs = Date.now() - passesPerLocation * intervalMs
+  const joined = Object.fromEntries(probes.map(({ id }) => [id, joinedMs]))
+  await sql`update monitors set joined = ${sql.json(joined)}`
 }
