@@ -4,9 +4,16 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 /** The default retention of 90 days. */
 export const pastWeeks = 13
 
+const weeksOf = (sql: Sql) =>
+  sql`(select n * interval '1 week' as ago from generate_series(1, ${pastWeeks}::int) n) weeks`
+
+export async function addPastPartitions(admin: Sql): Promise<void> {
+  await admin`select add_result_week(now() - ago) from ${weeksOf(admin)}`
+}
+
 /** Each week gets a copy of every location's newest compact pass, and of some in the full form. */
 export async function addPastWeeks(admin: Sql): Promise<void> {
-  const weeks = admin`(select n * interval '1 week' as ago from generate_series(1, ${pastWeeks}::int) n) weeks`
+  const weeks = weeksOf(admin)
   const id = admin`overlay(
     uuid_send(gen_random_uuid()) placing substr(uuid_send(first_id_at(started_at - ago)), 1, 6) from 1)`
   const newest = (from: string) =>
@@ -15,7 +22,7 @@ export async function addPastWeeks(admin: Sql): Promise<void> {
     ingested_ms, sent_ms, returned_ms, stage_times, words_change, own_detail`
   const full = admin`customer_id, monitor_id, probe_id, region, generation, cause, attempt, outcome, stages,
     detail`
-  await admin`select add_result_week(now() - ago) from ${weeks}`
+  await addPastPartitions(admin)
   await admin`
     insert into full_results (id, started_at, finished_at, ingested_at, ${full})
     select encode(${id}, 'hex')::uuid, started_at - ago, finished_at - ago, ingested_at - ago, ${full}

@@ -2,7 +2,7 @@
  * Runs a real coordinator in its own process on embedded PostgreSQL, and measures the resource use of both.
  */
 
-import { appendFileSync, chmodSync, readdirSync, readFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { allocatorSettings } from '../../../common/host/allocator.ts'
@@ -20,24 +20,27 @@ import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { isSilenceLine, shortSilenceMargin } from '../../support/safety-net.ts'
 
 const key = 'the-key-of-the-operator-of-this-measurement'
+const program = 'coordinator/main.ts'
+const readyLine = 'coordinator ready'
 
 export type Usage = { pid: number; rss: number; heap: number }
 
-/** `postgres`: settings of its embedded database. */
-type Variant = { postgres?: Record<string, string> }
+/** `postgres`: settings of its embedded database. `keysFrom`: the data of a coordinator that it joins. */
+type Variant = { postgres?: Record<string, string>; keysFrom?: string }
 
 /** `main` is a program that listens on PORT and then prints `ready`. */
 export async function startMeasured(
   main: string,
   ready: string,
   settings: Record<string, string> = {},
-  { postgres }: Variant = {},
+  { postgres, keysFrom }: Variant = {},
 ) {
   const printed: string[] = []
   const silences: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
-  if (main === 'coordinator/main.ts') withPreparedDatabase(directory.path)
+  if (keysFrom) cpSync(join(keysFrom, 'keys'), join(directory.path, 'keys'), { recursive: true })
+  else if (main === program) withPreparedDatabase(directory.path)
   if (postgres) await configureDatabase(directory.path, postgres)
   const port = Number(settings.PORT ?? (await freePort()))
   const usagePort = await freePort()
@@ -91,17 +94,29 @@ async function configureDatabase(dataDir: string, settings: Record<string, strin
 }
 
 export async function startCoordinator(settings: Record<string, string> = {}, variant: Variant = {}) {
-  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings, variant)
+  const measured = await startMeasured(program, readyLine, settings, variant)
   const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
   // Its connections close soon, because their memory counts as the database's.
   const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0, idleSeconds: 2 })
   const { pid } = await measured.usage()
+  const serverPid = parseInt(readFileSync(join(measured.dataDir, 'postgres/data/postmaster.pid'), 'utf8'), 10)
   return {
     ...measured,
     admin,
     pid,
     api: createApi(`http://127.0.0.1:${measured.port}`, key, 300_000),
     cpuMs: () => cpuMsWithChildren(pid),
+    /** The database's part of `cpuMs`. */
+    databaseCpuMs: () => cpuMsWithChildren(serverPid),
+    /** Another coordinator on this one's database, which knows its connections by `name`. */
+    async startAnother(name: string, own: Record<string, string>) {
+      const { user, database, host } = address
+      const query = `host=${encodeURIComponent(host)}&application_name=${name}`
+      const all = { ...own, DATABASE_URL: `postgres://${user}@/${database}?${query}` }
+      const other = await startMeasured(program, readyLine, all, { keysFrom: measured.dataDir })
+      const usage = await other.usage()
+      return { ...other, cpuMs: () => cpuMsWithChildren(usage.pid) }
+    },
     stop: () => admin.end().then(measured.stop),
   }
 }

@@ -18,7 +18,7 @@ const waitSMax = 1800
 const assignedPerS = 750
 const sinceFailure = 'after the failure'
 
-const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
+export const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
 
 /** When other customers' monitors fail, from the mass outage. The first does so while all is quiet. */
 const unrelatedS = sized([-35, 1, 3, 6, 10, 15], [-1, 1])
@@ -62,11 +62,7 @@ export async function benchProviderOutage(): Promise<Row[]> {
   let recoveredS = Number.NaN
   for (let run = 1; run <= providerRuns; run++)
     await withScene(sizeOf(usualMonitors), async (scene) => {
-      const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
-      const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
-      await until('the alerting', waitSMax, async () => {
-        return (await scene.admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
-      })
+      const { firstS, lastS, alertedS } = await failProvider(scene)
       console.error('provider-outage:', { firstS, lastS, alertedS })
       await scene.printWork('until all are alerted')
       lastsS.push(lastS)
@@ -78,6 +74,16 @@ export async function benchProviderOutage(): Promise<Row[]> {
     { ...againstGoal('provider-outage-alerts', median(alertsS), 75, 's', sinceFailure), runs: providerRuns },
     againstGoal('provider-recovery', recoveredS, 60, 's', 'after the recovery'),
   ]
+}
+
+/** Fails all monitors at one server, and returns when alerting has nothing left to do. */
+export async function failProvider(scene: Scene, onFailure = async () => {}) {
+  const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true, onFailure })
+  const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
+  await until('the alerting', waitSMax, async () => {
+    return (await scene.admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
+  })
+  return { firstS, lastS, alertedS }
 }
 
 /** Returns the seconds until the last incident is resolved. */
@@ -113,7 +119,10 @@ export async function benchHugeOutage(): Promise<Row[]> {
  * Every monitor's first location tests at the same moment. `others`: one monitor of an additional customer
  * fails at each of these seconds. Returns when all are confirmed.
  */
-async function failAll(scene: Scene, { isOneServer = false, others = [] as number[] } = {}) {
+async function failAll(
+  scene: Scene,
+  { isOneServer = false, others = [] as number[], onFailure = async () => {} } = {},
+) {
   const { admin } = scene
   const otherIds = await addUnrelated(scene, others.length)
   const monitors = await admin<{ id: string; server: number }[]>`
@@ -128,6 +137,7 @@ async function failAll(scene: Scene, { isOneServer = false, others = [] as numbe
   const spareMs = failedMs + Math.min(0, ...others) * 1000 - Date.now()
   if (spareMs < 0) throw new Error('the assignments took too long')
   await pause(failedMs - Date.now())
+  await onFailure()
   await until('the confirmation', waitSMax, async () => (await countOpenIncidents(admin)) >= monitors.length)
   const confirmed = await admin<{ id: string; after_s: number }[]>`
     select m.id, extract(epoch from i.down_at - m.epoch_at)::float8 as after_s

@@ -1,4 +1,4 @@
-/** A real coordinator with many monitors, three simulated probes and an SMS gateway, ready for an outage. */
+/** A real coordinator with many monitors, simulated probes and an SMS gateway, ready for an outage. */
 
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -6,7 +6,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
-import { addPastWeeks } from '../../support/samples/past-weeks.ts'
+import { only } from '../../../coordinator/store/db/listing.ts'
+import { addPastPartitions, addPastWeeks } from '../../support/samples/past-weeks.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { addOutageData } from './outage-data.ts'
 import { loadAssignments, SimulatedProbe, startTesting } from './simulated-probe.ts'
@@ -15,18 +16,24 @@ import {
   forEachOf,
   printCostliest,
   readWork,
+  secondName,
   startCounting,
   type Work,
 } from './work-counts.ts'
 
+/** `alerts`: how many it has sent. */
+type Member = { port: number; cpuMs(): number; probes: SimulatedProbe[]; alerts: number }
+
 export type Scene = {
   coordinator: Coordinator
+  /** The first coordinator, and any second one. The probes are divided among them. */
+  members: Member[]
   admin: Sql
   probes: SimulatedProbe[]
   /** By phone, when its first alert arrived. */
   alertedMs: Map<string, number>
-  /** Assigns the monitors as they are now, and lets the probes test them. */
-  start(): Promise<void>
+  /** Assigns the monitors as they are now, and lets new probes test them and report every `everyMs`. */
+  start(everyMs?: number): Promise<void>
   /** From now on, only these monitors fail, each at the server with its number. */
   fail(servers: readonly { id: string; server: number }[]): void
   peakMb(): number
@@ -36,30 +43,45 @@ export type Scene = {
 
 /** The results have as many partitions as in an old installation. */
 export async function withScene<T>(
-  size: Parameters<typeof addOutageData>[1],
+  size: Parameters<typeof addOutageData>[1] & { hasSecondCoordinator?: boolean },
   play: (scene: Scene) => Promise<T>,
 ): Promise<T> {
   const alertedMs = new Map<string, number>()
+  const members: Member[] = []
   const gateway = createServer(({ url = '' }, response) => {
     const query = new URL(url, 'http://gateway').searchParams
     const to = query.get('to') ?? ''
-    if (query.get('text')?.startsWith('DOWN') && !alertedMs.has(to)) alertedMs.set(to, Date.now())
+    const sender = members[Number(query.get('by'))]
+    if (sender && query.get('text')?.startsWith('DOWN')) {
+      sender.alerts += 1
+      alertedMs.getOrInsert(to, Date.now())
+    }
     response.writeHead(204).end()
   })
   await once(gateway.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/?to={to}&text={text}`
-  const settings = {
-    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url }]),
+  const settingsOf = (member: number) => ({
+    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url: `${url}&by=${member}` }]),
     MAILSCOUT_REFERENCES: 'echo@reference.example',
     // The default, because a shorter margin makes the safety net check more often.
     MAILSCOUT_SILENCE_MARGIN_S: '900',
-  }
-  const coordinator = await startCoordinator(settings, { postgres: countingSettings })
-  const { admin, port, pid } = coordinator
+  })
+  const coordinator = await startCoordinator(settingsOf(0), { postgres: countingSettings })
+  const { admin, pid } = coordinator
+  let second: Awaited<ReturnType<Coordinator['startAnother']>> | undefined
   const probes: SimulatedProbe[] = []
   let stopTesting = () => {}
   let before: Work | undefined
+  const disconnect = () => {
+    stopTesting()
+    for (const probe of probes.splice(0)) probe.close()
+  }
   try {
+    if (size.hasSecondCoordinator) second = await coordinator.startAnother(secondName, settingsOf(1))
+    for (const { port, cpuMs } of second ? [coordinator, second] : [coordinator])
+      members.push({ port, cpuMs, probes: [], alerts: 0 })
+    // Once there are monitors, the coordinator's reads can keep a new partition from getting its lock.
+    await addPastPartitions(admin)
     const enrolled = await addOutageData(admin, size)
     await addPastWeeks(admin)
     await startCounting(admin)
@@ -67,17 +89,27 @@ export async function withScene<T>(
     await admin`checkpoint`
     return await play({
       coordinator,
+      members,
       admin,
       probes,
       alertedMs,
-      async start() {
-        await loadAssignments(admin)
+      async start(everyMs = 200) {
+        const groups = Math.ceil(enrolled.length / 3)
+        disconnect()
+        await admin`delete from assignments`
+        await loadAssignments(admin, groups)
         await admin`update fleet set counted_at = null`
         await admin`vacuum analyze customers, monitors, monitor_states, assignments`
         await admin`checkpoint`
-        probes.push(...enrolled.map((probe) => new SimulatedProbe(probe, port)))
-        await until('the assignments', 120, () => probes.every((one) => one.assignments >= size.monitors))
-        stopTesting = startTesting(probes, 200)
+        for (const [place, member] of members.entries()) {
+          const its = enrolled.filter((_, n) => n % members.length === place)
+          member.probes = its.map((probe) => new SimulatedProbe(probe, member.port))
+          probes.push(...member.probes)
+        }
+        const { count } = only(await admin<{ count: number }[]>`select count(*) from assignments`)
+        const held = () => probes.reduce((sum, { assignments }) => sum + assignments, 0)
+        await until('the assignments', 120, () => held() >= count)
+        stopTesting = startTesting(probes, everyMs)
         await admin`select counts.pg_stat_statements_reset()`
         before = await readWork(admin)
       },
@@ -94,11 +126,10 @@ export async function withScene<T>(
       peakMb: () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1000,
     })
   } finally {
-    stopTesting()
-    for (const probe of probes) probe.close()
+    disconnect()
     gateway.closeAllConnections()
     gateway.close()
-    await coordinator.stop()
+    await Promise.resolve(second?.stop()).finally(coordinator.stop)
   }
 }
 

@@ -25,6 +25,7 @@ import { benchServeIdle } from './serve-idle.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 import { benchStatusPage } from './status-page.ts'
+import { benchTwoCoordinators } from './two-coordinators.ts'
 import { benchKnowSooner } from './unattended/know-sooner.ts'
 import { benchSoak } from './unattended/soak.ts'
 import { worstDayBenches } from './unattended/worst-day.ts'
@@ -57,6 +58,7 @@ export const usual: Record<string, Bench> = {
   'mass-outage': benchMassOutage,
   'provider-outage': benchProviderOutage,
   'huge-outage': benchHugeOutage,
+  'two-coordinators': benchTwoCoordinators,
   'added-probe': benchAddedProbe,
   'safety-net': benchSafetyNet,
   'status-page': benchStatusPage,

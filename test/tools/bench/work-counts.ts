@@ -13,6 +13,9 @@ export const countingSettings = {
   'pg_stat_statements.track_planning': String(listsStatements),
 }
 
+/** The name by which the database knows the connections of a second coordinator. */
+export const secondName = 'second'
+
 /** Every evaluation saves `judged_at`, and every alerting run has one statement that saves `is_live`. */
 export async function startCounting(admin: Sql): Promise<void> {
   await admin.unsafe(`
@@ -20,8 +23,13 @@ export async function startCounting(admin: Sql): Promise<void> {
     create extension pg_stat_statements schema counts;
     create sequence counts.evaluations;
     create sequence counts.alerting_runs;
-    create function counts.add() returns trigger language plpgsql security definer
-      as $$ begin perform nextval(tg_argv[0]); return null; end $$;
+    create sequence counts.evaluations_of_second;
+    create sequence counts.alerting_runs_of_second;
+    create function counts.add() returns trigger language plpgsql security definer as $$ begin
+      perform nextval(tg_argv[0]), case when current_setting('application_name') = '${secondName}'
+        then nextval(tg_argv[0] || '_of_second') end;
+      return null;
+    end $$;
     create trigger counted after update of judged_at on monitor_states
       for each row execute function counts.add('counts.evaluations');
     create trigger counted after update of is_live on escalations
@@ -41,6 +49,14 @@ export async function readWork(admin: Sql, before?: Work): Promise<Work> {
   )
   return mapWork(now, (count, name) => count - (before?.[name] ?? 0))
 }
+
+/** The second coordinator's part of `readWork`. */
+export const readWorkOfSecond = async (admin: Sql) =>
+  only(
+    await admin<Pick<Work, 'evaluations' | 'alertingRuns'>[]>`
+      select coalesce(pg_sequence_last_value('counts.evaluations_of_second'), 0) as evaluations,
+        coalesce(pg_sequence_last_value('counts.alerting_runs_of_second'), 0) as "alertingRuns"`,
+  )
 
 export const forEachOf = (monitors: number, work: Work): Work =>
   mapWork(work, (count) => Number((count / monitors).toPrecision(3)))
