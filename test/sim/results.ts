@@ -176,7 +176,11 @@ export class Results {
       this.#lateSinceMs ?? undefined,
     ]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))
-    const passBeforeMs = passSufficesBeforeMs(state, this.#around.rules, { nowMs: events.nowMs, sinceMs })
+    const passBeforeMs = passSufficesBeforeMs(state, this.#around.rules, {
+      nowMs: events.nowMs,
+      sinceMs,
+      lateSinceMs: this.#lateSinceMs,
+    })
     return {
       locations: voting.map((probe) => this.#location(probe, seats, sinceMs, passBeforeMs)),
       pool: probes

@@ -25,16 +25,23 @@ const afterTimeoutMsMax = 300_000
  * No rule looks behind a location's last pass that was over by this time: the start of the confirmation or,
  * while the monitor is up, of any test that has not been evaluated yet. Null if older tests may matter.
  * `sinceMs`: from when every test is asked for, which is earlier for delayed results and lost mail.
+ * `lateSinceMs`: the start of the delayed results. They are replayed, so the pass must be over before them.
  */
 export function passSufficesBeforeMs(
   state: MonitorState,
   rules: MonitorRules,
-  { nowMs, sinceMs }: { nowMs: number; sinceMs: number },
+  { nowMs, sinceMs, lateSinceMs }: { nowMs: number; sinceMs: number; lateSinceMs: number | null },
 ): number | null {
   const { suspicion, incident, late } = state
-  if (incident !== null || late !== null || sinceMs < testsNeededSinceMs(state, rules, nowMs)) return null
-  if (suspicion !== null) return suspicion.since_ms
-  return isSteadilyUp(state) ? nowMs - rules.timeout_s * 1000 - afterTimeoutMsMax : null
+  const delayedMs = lateSinceMs ?? Number.POSITIVE_INFINITY
+  if (incident !== null || sinceMs < Math.min(testsNeededSinceMs(state, rules, nowMs), delayedMs)) return null
+  if (suspicion === null)
+    return isSteadilyUp(state)
+      ? Math.min(nowMs - rules.timeout_s * 1000, delayedMs) - afterTimeoutMsMax
+      : null
+  // An earlier confirmation during the same delay is replayed too.
+  if (late !== null && (late.told.length > 0 || late.seen_ms < suspicion.since_ms)) return null
+  return Math.min(suspicion.since_ms, delayedMs - afterTimeoutMsMax)
 }
 
 /** A time at which the monitor still worked, before whatever trouble it may now have. */

@@ -7,7 +7,13 @@ import type { TestFact } from '../../core/evaluation/verdict.ts'
 import { type Column, monitorOfRow, monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { compactResultsOf, inWeeksSince, newestResult, resultsOf } from '../history/result-rows.ts'
+import {
+  compactResultsOf,
+  inWeeksSince,
+  latestWeeksFirst,
+  newestResult,
+  resultsOf,
+} from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import { backlogKeys, inBacklog } from './backlog-tests.ts'
@@ -63,8 +69,8 @@ export async function loadTests(
 
 /** The stretch in which a monitor's tests are expected, so that the other weeks are usually left alone. */
 function stretchOf(monitor: ClaimedMonitor, sinceMs: number) {
-  const { state, rules, now_ms: nowMs } = monitor
-  const passBeforeMs = passSufficesBeforeMs(state, rules, { nowMs, sinceMs })
+  const { state, rules, now_ms: nowMs, late_since_ms: lateSinceMs } = monitor
+  const passBeforeMs = passSufficesBeforeMs(state, rules, { nowMs, sinceMs, lateSinceMs })
   if (Number.isFinite(sinceMs)) {
     const fromMs = slotBefore(sinceMs, monitor)
     return { fromMs, count: sinceCountMax, passBeforeMs }
@@ -99,19 +105,22 @@ function selectRecent(
   const inWeeks = inWeeksSince(sql, sql`${earliestMs}::timestamptz`)
   const inLifetime = inWeeksSince(sql, sql`to_timestamp(w.oldest_ms / 1000)`)
   const isSince = sql`r.started_at >= coalesce(pass.started_at, ${from}) and ${inWeeks}`
-  const missing = sql`(
-    select case when pass.started_at is null or count(*) = w.count
-      then ${newestCount}::int - count(*) filter (where started_at <= ${probeNow}) end from since)`
-  const older = sql`r.started_at <= ${probeNow} and ${inLifetime}
-    and r.started_at < (select coalesce(min(started_at), 'infinity') from since)`
+  const missing = sql`(select count from lacking)`
+  const isOlder = sql`r.started_at <= ${probeNow} and ${inLifetime}
+    and r.started_at < (select before from lacking)`
+  const older = (weeks: Part) => newestThatRan(sql, missing, sql`${isOlder} and ${weeks}`)
   return sql<Placed[]>`
     select w.place, ${testColumns(sql)} from ${asked}
     join probes p on p.id = w.probe_id
     left join lateral ${lastCompactPass(sql, sql`r.started_at >= ${from} and ${inWeeks}`)} pass on true
     cross join lateral (
       with since as materialized ${newestThatRan(sql, sql`w.count`, isSince)},
-      ran as materialized (
-        select * from since union all ${newestThatRan(sql, sql`greatest(0, ${missing})`, older)})
+      lacking as materialized (
+        select coalesce(min(started_at), 'infinity') as before,
+          greatest(0, case when pass.started_at is null or count(*) = w.count
+            then ${newestCount}::int - count(*) filter (where started_at <= ${probeNow}) end) as count
+        from since),
+      ran as materialized (select * from since union all ${latestWeeksFirst(sql, missing, older)})
       select * from ran
       union all (
         select ${storedColumns(sql)} from full_results r

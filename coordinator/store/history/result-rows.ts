@@ -66,7 +66,7 @@ export const startedSince = (sql: Sql, since: Part): Part =>
  * The first `count` rows of `newest`, a subquery that takes a condition on the weeks. It searches the earlier
  * weeks only if the latest have too few.
  */
-export function latestWeeksFirst(sql: Sql, count: number, newest: (weeks: Part) => Part): Part {
+export function latestWeeksFirst(sql: Sql, count: number | Part, newest: (weeks: Part) => Part): Part {
   const boundary = sql`first_id_at(now() - ${idErrorMsMax} * interval '1 millisecond')`
   return sql`(
     ${newest(sql`r.id >= ${boundary}`)} union all ${newest(sql`r.id < ${boundary}`)} limit ${count})`

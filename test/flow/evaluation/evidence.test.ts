@@ -165,6 +165,13 @@ describe.each([
       expect(await startsOf('eu', confirmation(3))).toEqual([2, 3, 11])
     })
 
+    test('with delayed results, none is older than the last pass five minutes before them', async () => {
+      await ground.tell('eu', { tests: [...many(60, 10), ...many(45, 2)] })
+      await ground.tell('us', { tests: many(48, 1, 'refused') })
+      expect(await startsOf('eu', { decision: 'up' })).toEqual([44, 45, 51, 52, 53, 54])
+      expect(await startsOf('eu', confirmation(48))).toEqual([44, 45, 51, 52, 53, 54])
+    })
+
     test('passing and failing tests are loaded with their cause and end time', async () => {
       await ground.tell('eu', {
         tests: [

@@ -253,7 +253,11 @@ export class MonitorRow {
       testsNeededSinceMs(this.state, rules, nowMs),
       this.#lateSinceMs ?? Number.POSITIVE_INFINITY,
     )
-    const passBeforeMs = passSufficesBeforeMs(this.state, rules, { nowMs, sinceMs })
+    const passBeforeMs = passSufficesBeforeMs(this.state, rules, {
+      nowMs,
+      sinceMs,
+      lateSinceMs: this.#lateSinceMs,
+    })
     const monitor = {
       ...plan,
       domain,
