@@ -10,8 +10,8 @@ import type { Evaluation, Evidence } from './evidence.ts'
 
 /** The probes whose requested test can fail without any consequence. */
 export function expectedFailures({ state, votes }: Evaluation, { locations }: Evidence): string[] {
-  const { suspicion, incident, late } = state
-  if (suspicion === null || incident !== null || late !== null) return []
+  const { suspicion, incident } = state
+  if (suspicion === null || incident !== null) return []
   const isAwaited = votes.some(
     ({ probe_id, reason }) => probe_id === suspicion.first_probe_id && reason === 'retest_awaited',
   )

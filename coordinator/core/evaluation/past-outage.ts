@@ -120,6 +120,8 @@ export function findPastOutage(
     .filter(({ length }) => length > 0)
   if (failing.length < rules.quorum) return null
   const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
+  // A replay would only find the ongoing outage again, for each of the thousands that a backlog delays.
+  if (firstMs >= ongoingSinceMs(state) && !state.late?.told.length) return null
   for (const moment of replay(Math.max(firstMs, fromMs), rules, { ...evidence, locations })) {
     const confirmation = pastConfirmation(replayed, moment)
     if (confirmation === null) continue

@@ -38,3 +38,9 @@ test('so is lost mail, and an old installation does no more for it than a new on
   expect(above(old.work, limits)).toEqual([])
   expect(above(old.work, young.work, 1.15)).toEqual([])
 })
+
+test('a backlog, whose results count as delayed, does not search the old weeks either', async () => {
+  const { work, alerted } = await countOutage({ ...size, outcome: 'refused', isOld: true, isBehind: true })
+  expect(alerted).toBe(size.monitors)
+  expect(above(work, limits)).toEqual([])
+})

@@ -28,8 +28,15 @@ import { withPreparedDatabase } from '../database/prepared.ts'
 import { healthy, temporaryDirectory } from '../probe/probe-parts.ts'
 import { addPastWeeks } from './past-weeks.ts'
 
-/** `isOld`: the results have the partitions of a full retention period. */
-type Outage = { monitors: number; customers: number; outcome: 'refused' | 'timeout'; isOld: boolean }
+type Outage = {
+  monitors: number
+  customers: number
+  outcome: 'refused' | 'timeout'
+  /** The results have the partitions of a full retention period. */
+  isOld: boolean
+  /** Evaluation is so far behind that the results count as delayed. */
+  isBehind?: boolean
+}
 
 /** It needs a server of its own, because statements are counted for the whole server. */
 async function startDatabase() {
@@ -57,7 +64,7 @@ async function startDatabase() {
 }
 
 /** Returns the work for each monitor, by step. */
-export async function countOutage({ outcome, isOld, ...size }: Outage) {
+export async function countOutage({ outcome, isOld, isBehind = false, ...size }: Outage) {
   await using own = await startDatabase()
   const { admin, database } = own
   const { system } = database
@@ -86,6 +93,12 @@ export async function countOutage({ outcome, isOld, ...size }: Outage) {
   const drain = async (next: (given: typeof context) => Promise<boolean>) => {
     while (await next(context));
   }
+  const evaluate = async () => {
+    if (isBehind)
+      await admin`
+        update monitor_states set judge_at = judge_at - interval '2 minutes' where judge_at <= now()`
+    await drain(evaluateNext)
+  }
   const firstsOf = (probeId: string) => firsts.filter(({ probe_id }) => probe_id === probeId)
   const unscheduled = (monitorId: string) => ({
     ...passedTest(monitorId, 0, runtime.wallMs()),
@@ -97,7 +110,7 @@ export async function countOutage({ outcome, isOld, ...size }: Outage) {
       await report((id) =>
         firstsOf(id).map(({ monitor_id, epoch_ms }) => passedTest(monitor_id, 0, epoch_ms)),
       )
-      await drain(evaluateNext)
+      await evaluate()
     },
     async otherLocations() {
       // As in a backlog, one monitor has been waiting for its evaluation.
@@ -119,7 +132,7 @@ export async function countOutage({ outcome, isOld, ...size }: Outage) {
       await report((id) =>
         firstsOf(id).map(({ monitor_id }) => ({ ...unscheduled(monitor_id), cause: 'retest', attempt: 2 })),
       )
-      await drain(evaluateNext)
+      await evaluate()
     },
     async alerting() {
       await drain(reviewAlertsNext)
