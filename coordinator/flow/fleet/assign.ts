@@ -3,9 +3,12 @@
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { succession, type TrackRecords } from '../../core/fleet/succession.ts'
+import { evaluationDelayS } from '../../core/monitors/time-to-alert/detection-bound.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
+import { preferIndexes } from '../../store/db/batch.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { insertJobs, type NewJob } from '../../store/evaluation/evaluation.ts'
+import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
 import {
   type AssignmentChange,
   claimMonitorsToAssign,
@@ -50,6 +53,8 @@ async function assign(tx: Transaction, monitors: readonly DueMonitor[]): Promise
   const { sql, runtime, logger } = tx
   const { probes, ...marks } = await readCandidates(sql)
   const status = await readCurrentAssignments(sql, monitors)
+  // An outage fills the tables of results and jobs, which a plan from a quiet time would scan for each row.
+  await preferIndexes(sql)
   const recordsOf = await readTrackRecords(
     sql,
     monitors.filter(({ idle }) => !idle),
@@ -139,10 +144,12 @@ async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[
 /** Marks monitors for reassignment if they lack locations, have a faulty one, or their facts have changed. */
 export async function reviewAssignments({ database: { system }, runtime }: DatabaseContext): Promise<void> {
   await reviewImpairments(system)
+  // Hundreds of routine reviews must not slow the confirmation of a mass outage.
+  const isEvaluationBehind = evaluationDelayS(await readEvaluationLagS(system)) > 0
   const waiting =
     (await reassignShort(system)) +
     (await reassignFromOfflineProbes(system)) +
-    (await reassignOutdated(system))
+    (isEvaluationBehind ? 0 : await reassignOutdated(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
   const tries = await findIdleRelays(system)

@@ -60,6 +60,19 @@ test('lost messages of locations that have not joined never count, also after th
   expect(await api.admin`select from missing_messages where status <> 'excluded'`).toHaveLength(0)
 })
 
+test('the review after a change of the fleet waits while evaluation is behind', async () => {
+  await settle()
+  await monitor.addProbe('us')
+  const isQueuedAt = async (lagS: number) => {
+    await api.admin`update monitors set assign_at = null, short_among = null`
+    await api.admin`update monitor_states set judge_at = now() - ${lagS} * interval '1 second'`
+    await reviewAssignments(monitor.context)
+    return (await api.admin`select from monitors where id = ${monitor.id} and assign_at <= now()`).length > 0
+  }
+  expect(await isQueuedAt(60)).toBe(false)
+  expect(await isQueuedAt(-3600)).toBe(true)
+})
+
 test('an incident stays open when its only location gets another return address', async () => {
   await monitor.report('eu', [lost(1300), lost(650)])
   await monitor.evaluate()
