@@ -5,6 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { only } from '../../../coordinator/store/db/listing.ts'
+import { fleetDigest, reviewDigest } from '../../../coordinator/store/fleet/reviews.ts'
 import { failProvider, sizeOf } from './mass-outage.ts'
 import { type Scene, withScene } from './outage-scene.ts'
 import { againstGoal, type Row } from './report.ts'
@@ -44,6 +45,8 @@ async function measure(scene: Scene) {
   const { admin, members } = scene
   await admin`update monitors set period_s = ${healthyPeriodS}`
   await scene.start(reportEveryMs)
+  // Otherwise the review of the new fleet would count as the cost of these results.
+  await admin`update monitors m set reviewed_for = ${reviewDigest(admin, fleetDigest(admin))}`
   await pause(warmUpMs)
   let before = await readTotals(scene)
   await pause(healthyMs)
