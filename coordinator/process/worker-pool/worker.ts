@@ -41,7 +41,9 @@ export default async function runTask(message: TaskMessage): Promise<ResultMessa
     // Node would save NODE_COMPILE_CACHE only at a normal exit, but a worker is ended by a signal.
     flushCompileCache()
     // The package's bundler may have renamed the function, but not its export.
-    const run = Object.values<Task<unknown, unknown>['run'] | undefined>(exports).find((one) => one?.name === message.name)
+    const run = Object.values<Task<unknown, unknown>['run'] | undefined>(exports).find(
+      (one) => one?.name === message.name,
+    )
     if (run === undefined) throw new Error(`${message.module} does not export ${message.name}`)
     return { output: await run(context, message.input), isLate, log: log.splice(0) }
   } catch (error) {

@@ -47,14 +47,15 @@ export async function readPasts(
   if (monitors.length === 0) return new Map()
   const waitMs = Math.max(...monitors.map(resultWaitMs))
   // Sent together, because waiting for each answer takes longer than most of these statements.
-  const [{ covered, exact_since_ms }, incidentsOf, runsOf, pendingOf, pausesOf, maintenanceOf] = await Promise.all([
-    readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs }),
-    incidentsBetween(sql, monitors, period).then(byMonitor),
-    failureRunsBetween(sql, monitors, period).then(byMonitor),
-    pendingAgain(sql, monitors).then(byMonitor),
-    pausesSince(sql, monitors, start_ms).then(byMonitor),
-    maintenance ?? readPastMaintenance(sql, monitors, period),
-  ])
+  const [{ covered, exact_since_ms }, incidentsOf, runsOf, pendingOf, pausesOf, maintenanceOf] =
+    await Promise.all([
+      readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs }),
+      incidentsBetween(sql, monitors, period).then(byMonitor),
+      failureRunsBetween(sql, monitors, period).then(byMonitor),
+      pendingAgain(sql, monitors).then(byMonitor),
+      pausesSince(sql, monitors, start_ms).then(byMonitor),
+      maintenance ?? readPastMaintenance(sql, monitors, period),
+    ])
   const coveredOf = byMonitor(covered)
   const pastOf = (monitor: Present): Past => ({
     incidents: incidentsOf(monitor).map((incident) => ({ ...incident, lost: monitor.lost })),

@@ -201,10 +201,16 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
   // Sent together. The two readings above change the transaction's rights, so nothing may run beside them.
   const [maintenanceOf, warnings, routes, steps, selfChecks, loads, running] = await Promise.all([
     readMaintenanceOf(sql, monitors),
-    observedWarnings(sql, monitors.map(({ id }) => id)),
+    observedWarnings(
+      sql,
+      monitors.map(({ id }) => id),
+    ),
     routesOfMonitors(sql, monitors),
     stepsOfPolicies(sql, monitors),
-    newestSelfChecks(sql, rows.map(({ probe_id }) => probe_id)),
+    newestSelfChecks(
+      sql,
+      rows.map(({ probe_id }) => probe_id),
+    ),
     listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))]),
     readRunningIds(sql, monitors),
   ])

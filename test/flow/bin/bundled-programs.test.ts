@@ -32,6 +32,8 @@ test("a task's module can be imported by its URL, and exports the task's functio
     const { engineTask } = await import('./coordinator/flow/alerting/engine.js')
     for (const { module, run } of [requestTask, engineTask])
       console.log(module, Object.values(await import(module)).includes(run))`
-  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], { cwd: lib })
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], {
+    cwd: lib,
+  })
   expect(stdout).toMatch(/\/coordinator\/api\/heavy-routes\.js true\n.*\/flow\/alerting\/engine\.js true\n$/)
 })
