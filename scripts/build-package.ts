@@ -1,4 +1,4 @@
-/** Builds dist/lib for the installed package. It is JavaScript, because Node strips no types in node_modules. */
+/** Builds dist/lib for the installed package: JavaScript, because Node strips no types in node_modules. */
 
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
