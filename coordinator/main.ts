@@ -6,7 +6,6 @@
 import { createLogger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { terminalLogger } from '../common/terminal-log.ts'
-import { startCoordinator } from './app.ts'
 import { readCommand } from './commands/commands.ts'
 import { runProcess } from './commands/lifecycle.ts'
 import { readCoordinatorConfig } from './config.ts'
@@ -24,7 +23,7 @@ await runProcess({ isCommand: args.length > 0 }, async (prepare) => {
     ? terminalLogger('', config.logLevel, filter)
     : createLogger('coordinator', config.logLevel, filter)
   const options = await prepare(config, logger)
-  if (command === undefined) return await startCoordinator(options)
+  if (command === undefined) return await (await import('./app.ts')).startCoordinator(options)
   await command(options)
   return undefined
 })
