@@ -69,6 +69,8 @@ describe('a saved change', () => {
     ['before the first scheduled test starts no second login', false],
   ])('of the password %s', async (_, hasBegun) => {
     const { monitor, save } = await watched()
+    // Otherwise a monitor's first slot can still lie ahead, by chance.
+    await api.admin`update monitors set epoch_at = epoch_at - interval '1 day' where id = ${monitor.id}`
     // The sample's locations have one phase, which any new assignment spreads.
     await save({ slow_s: 100 })
     const ofMonitor = api.admin`monitor_id = ${monitor.id}`
