@@ -34,7 +34,7 @@ const pages = [
   'customers',
   'customers/{customer}',
   'customers/{largest}',
-  'reports',
+  'reports?month={month}',
   'notifications',
   'probes',
   'contacts',
@@ -46,14 +46,15 @@ const pages = [
   'settings',
   'audit-log',
 ]
+const afterPause = { readiness: 'readiness', report: 'reports/{customer}?month={month}' }
 const paths = [
   'monitors?limit=100',
   'monitors?order=grouped&include=summary&limit=50&search=firm',
   'search?q=firm1',
   'escalation-policies?customer_id={customer}',
   'metrics?customer_id={customer}',
-  'reports/{largest}',
-  'reports?format=csv',
+  'reports/{largest}?month={month}',
+  'reports?format=csv&month={month}',
 ]
 
 export async function benchWaits(): Promise<Row[] | string> {
@@ -98,7 +99,7 @@ async function measureRunning(installation: Installation, size: number, browser:
   const get = (path: string) => timed(() => request('GET', `/v1/${filled(path)}`))
 
   const rows: Row[] = []
-  for (const [name, path] of Object.entries({ readiness: 'readiness', report: 'reports/{customer}' })) {
+  for (const [name, path] of Object.entries(afterPause)) {
     await get(path)()
     await pause(pauseMs)
     const { firstMs, laterMs } = await note(`API, after a pause: ${path}`, get(path))
@@ -141,7 +142,9 @@ async function idsOf({ request }: Installation) {
   const idAt = (place: number) => customers.find(({ name }) => name === `Firm ${place}`)?.id ?? ''
   const customer = idAt(customers.length)
   const [monitor] = await list(`monitors?limit=1&customer_id=${customer}`)
-  return { customer, largest: idAt(1), monitor: monitor?.id ?? '' }
+  // The default is the previous month, in which these monitors did not exist.
+  const month = new Date().toISOString().slice(0, 7)
+  return { customer, largest: idAt(1), monitor: monitor?.id ?? '', month }
 }
 
 const timed = (work: () => Promise<unknown>) => async (): Promise<number> => {
