@@ -12,7 +12,7 @@ export const smallSizes = {
   policies: { escalation_policies: 100 },
   schedules: { schedules: 20 },
   /** For a month or a status page. Deleted monitors and earlier versions of a window count too. */
-  uptime: { monitors: 50, incidents: 2000, maintenance_windows: 50, report_domains: 5 },
+  uptime: { monitors: 50, incidents: 1000, failure_runs: 1000, maintenance_windows: 50, report_domains: 5 },
   /** Monitors are only counted, which the database does. */
   readiness: { escalation_policies: 500, contact_methods: 1000, schedules: 50 },
 } satisfies Record<string, RowsMax>

@@ -74,6 +74,18 @@ test('a report needs a worker for a large customer, or for much more than a mont
   expect(await usesWorker(api.operator, 'reports')).toBe(true)
 })
 
+test('a report needs a worker if few monitors have failed very often', async () => {
+  const flaky = await api.customer('Flaky')
+  const monitor = { name: 'Mail', kind: 'roundtrip', target: { address: 'a@flaky.example' } }
+  const { id } = (await flaky.ask('POST', '/v1/monitors', monitor)).body
+  expect(await usesWorker(flaky.ask, `reports/${flaky.id}`)).toBe(false)
+  await api.admin`
+    insert into failure_runs (customer_id, monitor_id, after_gap, since_at, last_fail_at, until_at)
+    select ${flaky.id}, ${id}, false, at, at, at
+    from generate_series(0, ${smallSizes.uptime.failure_runs}::int) n, to_timestamp(n) at`
+  expect(await usesWorker(flaky.ask, `reports/${flaky.id}`)).toBe(true)
+})
+
 test("a customer's own size decides, whichever customer its request names", async () => {
   await large.ask('GET', `/v1/escalation-policies?customer_id=${small.id}`)
   expect(inWorkers).toHaveLength(1)
