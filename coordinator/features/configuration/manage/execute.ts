@@ -60,6 +60,7 @@ const operations: Record<List, Operations> = {
   schedules: [createSchedule, changeSchedule, removeSchedule],
   escalation_policies: [createPolicy, changePolicy, removePolicy],
   mail_systems: [createMailSystem, changeMailSystem, removeMailSystem],
+  // Only moves come this way. Monitors are created, edited and deleted in batches.
   monitors: [createMonitor, writeMovedMonitor, removeMonitor],
   maintenance_windows: [createWindow, changeWindow, removeWindow],
   status_pages: [createStatusPage, changeStatusPage, removeStatusPage],

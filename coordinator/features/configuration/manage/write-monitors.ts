@@ -69,7 +69,9 @@ export async function writeMonitors(
   for (const step of created) wanted.push(take(step))
   const settled = await settle(tx, wanted)
   // Probes need a changed password at once, because the old one is deleted.
-  const delays = spread(wanted.filter(({ before, secret }) => !(before && secret)))
+  const edits = wanted.filter(({ before, secret }) => before && !secret)
+  // An edit may repair a monitor that alerts, so it does not wait for the new monitors.
+  const delays = spread([...wanted.filter(({ before }) => !before), ...edits])
   const writes = wanted.map((one, index) => {
     const { monitor } = found(settled[index], 'monitor')
     return { before: one.before, secret: one.secret, monitor, delay_s: delays.get(one) ?? 0 }

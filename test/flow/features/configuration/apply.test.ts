@@ -314,6 +314,22 @@ test('a monitor whose target changes keeps its secret, or is assigned at once wi
   expect.soft(await change({ verify_tls: true })).toEqual({ replaced: 0, isSpread: true })
 })
 
+test('an edited monitor does not wait for the new monitors of the same file', async () => {
+  const write = (count: number, timeout_s: number) => {
+    const monitors = Array.from({ length: count }, (_, index) => ({
+      name: `Grown ${index}`,
+      kind: 'smtp',
+      target: { host: `g${index}.example` },
+      timeout_s,
+    }))
+    return apply(JSON.stringify({ customers: [{ name: 'Grown', service_level: 'single', monitors }] }))
+  }
+  await write(1, 20)
+  await write(60, 25)
+  const [first] = await api.admin`select name from monitors where name like 'Grown %' order by assign_at, id`
+  expect(first?.name).toBe('Grown 0')
+})
+
 test("a customer's transaction can refresh the planner's statistics", async () => {
   await api.database.asCustomer((await list('customers'))[0].id, refreshStatistics)
   const [monitors] = await api.admin`select reltuples from pg_class where relname = 'monitors'`
