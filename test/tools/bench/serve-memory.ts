@@ -20,7 +20,7 @@ import { familyMb, partsMb, pssMb } from './memory.ts'
 import type { Row } from './report.ts'
 import { sized } from './size.ts'
 
-/** The dashboard is open at first, and its worker process has ended by `idleS`. */
+/** The dashboard is open at first, and any worker process has ended by `idleS`. */
 const periodS = 10
 const dashboardS = sized(30, 2)
 const idleS = sized(130, 2)

@@ -45,7 +45,9 @@ async function measure(scene: Scene) {
   const { admin, members } = scene
   await admin`update monitors set period_s = ${healthyPeriodS}`
   await scene.start(reportEveryMs)
-  // Otherwise the review of the new fleet would count as the cost of these results.
+  // Otherwise the review of the new fleet would count as the cost of these results. The probes' first
+  // reports change the fleet, so they come first.
+  await pause(warmUpMs)
   await admin`update monitors m set reviewed_for = ${reviewDigest(admin, fleetDigest(admin))}`
   await pause(warmUpMs)
   let before = await readTotals(scene)
