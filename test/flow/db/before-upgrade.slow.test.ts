@@ -138,7 +138,8 @@ test('after five minutes the migrations go ahead, and no file is left', async ()
   const runtime = new FakeRuntime()
   const [starting] = await admin.begin(async (sql) => {
     await sql`set local idle_in_transaction_session_timeout = 0`
-    await sql`lock table monitors`
+    // This locks an index, so the backup gets the locks on its tables, begins its file, and only then waits.
+    await sql`reindex index monitors_pkey`
     const starting = start(runtime)
     await expect.poll(files, { timeout: patienceMs }).toEqual([expect.stringMatching(/unfinished$/)])
     await runtime.advanceAsync(5 * minuteMs - 1000)
