@@ -3,10 +3,11 @@
  * heavy stays in the coordinator's process while the data that it grows with is small.
  */
 import type { Database } from '../store/db/database.ts'
+import { readAs } from '../store/db/read-as.ts'
 import { hasAtMost, type RowsMax } from '../store/operations/size.ts'
 import type { HeavyWork, SmallIf, TaskContext } from './heavy-work.ts'
 
-/** Within these sizes, the work holds up alerts no longer than a page of the list of monitors does. */
+/** Kept low, because work within these sizes shares its thread with alerting. */
 export const smallSizes = {
   monitors: { monitors: 100 },
   policies: { escalation_policies: 100 },
@@ -18,9 +19,7 @@ export const smallSizes = {
 } satisfies Record<string, RowsMax>
 
 export const isSmall = (database: Database, { whose, rowsMax }: SmallIf): Promise<boolean> =>
-  whose === null
-    ? hasAtMost(database.system, null, rowsMax)
-    : database.asCustomer(whose, (sql) => hasAtMost(sql, whose, rowsMax))
+  readAs(database, whose, (sql) => hasAtMost(sql, whose, rowsMax))
 
 /** Passes on only the tasks that are not small. */
 export const keepingSmallWork = (context: TaskContext, workers: HeavyWork): HeavyWork => ({

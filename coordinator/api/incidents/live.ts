@@ -13,7 +13,7 @@ import type { LiveKind } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { readAs } from '../read-as.ts'
+import { readAs } from '../../store/db/read-as.ts'
 
 export type { LiveKind }
 /** A changed resource. For a result, `monitor_id` is also set. */

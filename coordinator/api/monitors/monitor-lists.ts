@@ -22,6 +22,7 @@ import { searchWords } from '../../core/monitors/search-words.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
+import { readByKeyAs } from '../../store/db/read-as.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
 import {
   listMonitors,
@@ -32,7 +33,6 @@ import {
 import type { MonitorFilter, SearchWord } from '../../store/monitors/monitor-search.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
 import { limitOf, pageOf, pagingOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
-import { readByKeyAs } from '../read-as.ts'
 import { isoOrNull } from '../views.ts'
 import { loadSummaries, summariesMax } from './monitor-summaries.ts'
 import { showMonitor } from './monitor-view.ts'

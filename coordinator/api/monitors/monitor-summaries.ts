@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Summary } from '../../contract/monitors/summary.ts'
 import { uptimeIn } from '../../core/history/gaps.ts'
 import type { Whose } from '../../store/db/listing.ts'
+import { readByKeyAs } from '../../store/db/read-as.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { readRecentTests } from '../../store/history/recent-tests.ts'
 import { readLossRates } from '../../store/loss/rates.ts'
@@ -11,7 +12,6 @@ import type { BareMonitor } from '../../store/monitors/monitor-rows.ts'
 import type { ApiContext } from '../context.ts'
 import { showAvailability } from '../history/availability.ts'
 import { periodOf } from '../history/past.ts'
-import { readByKeyAs } from '../read-as.ts'
 
 export const summariesMax = 50
 

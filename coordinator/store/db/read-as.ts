@@ -1,7 +1,7 @@
-import { planOnce } from '../store/db/batch.ts'
-import type { Sql } from '../store/db/connection.ts'
-import type { Database } from '../store/db/database.ts'
-import type { Whose } from '../store/db/listing.ts'
+import { planOnce } from './batch.ts'
+import type { Sql } from './connection.ts'
+import type { Database } from './database.ts'
+import type { Whose } from './listing.ts'
 
 /** Reads what the caller may see: row-level security hides the rows of other customers. */
 export const readAs = <T>(database: Database, whose: Whose, work: (sql: Sql) => Promise<T>): Promise<T> =>
