@@ -6,6 +6,7 @@ import type postgres from 'postgres'
 import { isServerUnusable } from '../errors.ts'
 import { Deadlines, whenSent } from './deadlines.ts'
 import { closeRowGap } from './row-gap.ts'
+import { keepRowShape } from './row-shapes.ts'
 import { type SessionSettings, verifySession } from './session.ts'
 import { type Begin, guardTransaction } from './transaction.ts'
 
@@ -54,6 +55,7 @@ export class Driver {
   watch<T>(query: T): T {
     return whenSent(query, (request, outcome) => {
       closeRowGap(request)
+      keepRowShape(request)
       this.deadlines.add(request)
       outcome.then(
         () => this.deadlines.remove(request),

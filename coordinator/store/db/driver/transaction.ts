@@ -11,6 +11,7 @@
 import type postgres from 'postgres'
 import { isConnectionLost } from '../errors.ts'
 import { type Deadlines, neverSent, type Wait, whenSent } from './deadlines.ts'
+import { keepRowShape } from './row-shapes.ts'
 
 export type Begin = <T>(work: (sql: postgres.TransactionSql) => Promise<T>) => Promise<T>
 
@@ -71,7 +72,10 @@ function untilGone(sql: postgres.TransactionSql, isGone: () => boolean, wait: Wa
       const query = Reflect.apply(target, self, parts)
       // Do not throw here: inside `Promise.all([…])`, the rejection of an earlier element would go unhandled.
       if (isGone()) return neverSent(query, new Error('this transaction lost its connection'))
-      return whenSent(query, (_, outcome) => outcome.then(answered, answered))
+      return whenSent(query, (sent, outcome) => {
+        keepRowShape(sent)
+        void outcome.then(answered, answered)
+      })
     },
   })
   waits.set(guarded, wait)
