@@ -81,7 +81,8 @@ export async function startOutages() {
   const listeners = targets.map(({ host, address }) =>
     createServer((socket) => {
       socket.on('error', () => {})
-      if (broken.has(host)) return void socket.end('421 down\r\n', () => events.emit(`failure ${host}`))
+      // Not 421, which is given minutes in case it is greylisting.
+      if (broken.has(host)) return void socket.end('554 down\r\n', () => events.emit(`failure ${host}`))
       socket.write('220 ready\r\n')
       socket.on('data', (line) =>
         socket.write(String(line).startsWith('QUIT') ? '221 bye\r\n' : '250 ok\r\n'),
