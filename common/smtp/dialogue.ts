@@ -56,7 +56,7 @@ export type SessionOptions = TalkOptions & {
 /** A command line has at most 512 octets (RFC 4954 §4). */
 const initialResponseCharsMax = 490
 
-const addressLiteral = (ip = '127.0.0.1'): string => (ip.includes(':') ? `[IPv6:${ip}]` : `[${ip}]`)
+export const addressLiteral = (ip = '127.0.0.1'): string => (ip.includes(':') ? `[IPv6:${ip}]` : `[${ip}]`)
 
 export class SmtpDialogue {
   readonly talk: Talk<SmtpReply>

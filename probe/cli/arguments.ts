@@ -1,6 +1,8 @@
 /** Reads the command line of `mailscout check`. */
+import { isIP } from 'node:net'
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
+import { addressLiteral } from '../../common/smtp/dialogue.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
@@ -47,7 +49,11 @@ export function readWords<Options extends ParseArgsOptionsConfig>(
   args: readonly string[],
   options: Options,
 ) {
-  const read = parseArgs({ args: [...args], options, strict: false })
+  const read = parseArgs({ args: [...args], options, strict: false, tokens: true })
+  // An empty variable in a plugin's command line leaves an option without its value.
+  for (const token of read.tokens)
+    if (token.kind === 'option' && token.inlineValue === false && token.value.startsWith('--'))
+      throw new UsageError(`${token.rawName} needs a value.`)
   const unknown = Object.keys(read.values).find((name) => !Object.hasOwn(options, name))
   if (unknown === undefined) return read
   if (/^(p|pass.*)$/.test(unknown)) throw new UsageError(passwordAdvice)
@@ -68,6 +74,9 @@ export function mailAddress(name: string, text: string): string {
 }
 
 export function heloOption(value: string | boolean | undefined): string | undefined {
-  if (value === undefined || (typeof value === 'string' && isHostName(value.toLowerCase()))) return value
+  if (value === undefined) return undefined
+  const name = typeof value === 'string' ? value.replace(/^\[(?:IPv6:)?(.*)\]$|\.$/i, '$1') : ''
+  if (isIP(name) !== 0) return addressLiteral(name)
+  if (isHostName(name.toLowerCase())) return name
   throw new UsageError('--helo must be a host name, such as monitor.example.com.')
 }

@@ -99,6 +99,9 @@ test.each([
   ['nagios.example', '', 'nagios.example'],
   ['nagios1', '', '[127.0.0.1]'],
   ['nagios1', '--helo=out.acme.example', 'out.acme.example'],
+  ['nagios1', '--helo=out.acme.example.', 'out.acme.example'],
+  ['nagios1', '--helo=192.0.2.7', '[192.0.2.7]'],
+  ['nagios1', '--helo=[192.0.2.7]', '[192.0.2.7]'],
 ])("on %s %s, both commands greet as %s, not with the sender's domain", async (hostname, helo, name) => {
   await using server = await scriptServer(acceptingScript({ rcpt: { expect: /^RCPT/, say: '550 No' } }))
   await using mailbox = await pop3Server()
@@ -126,6 +129,8 @@ test.each([
   ['--password hunter2', 'MAILSCOUT_CHECK_PASSWORD'],
   ['imap://127.0.0.1:1 --timeout', '--timeout must be'],
   ['smtp://127.0.0.1:1 --helo', '--helo must be'],
+  ['smtp://127.0.0.1:1 --helo --json', '--helo needs a value'],
+  ['smtp://127.0.0.1:1 --from --json', '--from needs a value'],
   ['one two', 'Give one target'],
   ['imaps://ann@127.0.0.1:1', 'No password'],
 ])('%s is a usage error', async (line, message) => {
