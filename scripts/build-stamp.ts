@@ -1,12 +1,12 @@
 /** Tells whether `dist` was built from the files that a checkout has now. */
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const sourceFolders = ['bin', 'common', 'coordinator', 'deploy', 'docs', 'probe', 'responder', 'scripts']
 /** At the top, only these are read. Users keep logs and settings there too. */
 const topSource = /\.md$|^package(-lock)?\.json$|^LICENSE$/
-const results = ['web/index.html', 'probe', 'mailscout-responder.cjs', 'install.sh']
+const results = ['web/**', 'probe/**', 'mailscout-responder.cjs', 'install.sh']
 
 const stampOf = (root: string): string => join(root, 'dist/built-from')
 
@@ -25,11 +25,14 @@ export function fingerprintOf(root: string): string {
   return hash('sha256', lines.join('\n'))
 }
 
-export const isCurrent = (root: string, fingerprint: string): boolean =>
-  [stampOf(root), ...results.map((path) => join(root, 'dist', path))].every(existsSync) &&
-  readFileSync(stampOf(root), 'utf8') === fingerprint
+export function isCurrent(root: string, fingerprint: string): boolean {
+  if (!existsSync(stampOf(root))) return false
+  const [noted, ...built] = readFileSync(stampOf(root), 'utf8').split('\n')
+  return noted === fingerprint && built.every((path) => existsSync(join(root, 'dist', path)))
+}
 
 export function noteBuild(root: string, fingerprint: string): void {
-  mkdirSync(join(root, 'dist'), { recursive: true })
-  writeFileSync(stampOf(root), fingerprint)
+  const cwd = join(root, 'dist')
+  mkdirSync(cwd, { recursive: true })
+  writeFileSync(stampOf(root), [fingerprint, ...globSync(results, { cwd })].join('\n'))
 }

@@ -11,7 +11,13 @@ function builtCheckout() {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
-  const results = ['web/index.html', 'probe/install.sh', 'mailscout-responder.cjs', 'install.sh']
+  const results = [
+    'web/index.html',
+    'web/assets/a.js',
+    'probe/install.sh',
+    'mailscout-responder.cjs',
+    'install.sh',
+  ]
   for (const path of ['coordinator/web/app.tsx', 'README.md', 'package-lock.json']) write(path, '')
   for (const path of results) write(`dist/${path}`)
   noteBuild(root, fingerprintOf(root))
@@ -28,14 +34,20 @@ test.each(['coordinator/web/app.tsx', 'docs/new/page.md', 'README.md', 'package-
   },
 )
 
-test('a start builds again after a source was renamed, or a result deleted', () => {
-  const renamed = builtCheckout()
-  renameSync(join(renamed.root, 'README.md'), join(renamed.root, 'OTHER.md'))
-  expect(renamed.isBuilt()).toBe(false)
-  const emptied = builtCheckout()
-  rmSync(join(emptied.root, 'dist/web'), { recursive: true })
-  expect(emptied.isBuilt()).toBe(false)
+test('a start builds again after a source was renamed', () => {
+  const { root, isBuilt } = builtCheckout()
+  renameSync(join(root, 'README.md'), join(root, 'OTHER.md'))
+  expect(isBuilt()).toBe(false)
 })
+
+test.each(['', 'web', 'web/assets', 'probe/install.sh', 'mailscout-responder.cjs'])(
+  'a start builds again after dist/%s was deleted',
+  (path) => {
+    const { root, isBuilt } = builtCheckout()
+    rmSync(join(root, 'dist', path), { recursive: true })
+    expect(isBuilt()).toBe(false)
+  },
+)
 
 test("the demo's data and a log cause no build", () => {
   const { write, isBuilt } = builtCheckout()
