@@ -7,8 +7,9 @@ import { notRunStatus } from '../../tools/run/job.ts'
 
 readCommandLine('Usage: npm run test:all -- compose', {})
 
-if (spawnSync('docker', ['version']).status !== 0) {
-  console.error('The compose tests were not run: no Docker engine answers.')
+// Not `docker-compose` 1, which lacks commands that the manual uses.
+if (spawnSync('docker', ['compose', 'ls']).status !== 0) {
+  console.error('The compose tests were not run: they need a Docker engine, and "docker compose".')
   process.exit(notRunStatus)
 }
 for (const file of ['one-host.ts', 'pasted-container.ts', 'three-regions.ts']) {

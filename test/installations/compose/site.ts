@@ -1,6 +1,5 @@
 /** Runs each compose file of deploy/ in its own folder, as if on separate hosts, joined by one network. */
 
-import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Api } from '../../../demo/api.ts'
@@ -11,9 +10,6 @@ export const network = `${prefix}centre_default`
 /** For a .local name, Caddy uses its internal CA and contacts no outside one. */
 const domain = 'mailscout.local'
 const authority = join(folder, 'root.crt')
-/** Debian 12 has only the older program. */
-const composeCommand =
-  spawnSync('docker', ['compose', 'version']).status === 0 ? 'docker compose' : 'docker-compose'
 const removals: (() => Promise<unknown>)[] = []
 
 function project(name: string, kind: string, settings: Record<string, string>, override?: object) {
@@ -25,8 +21,8 @@ function project(name: string, kind: string, settings: Record<string, string>, o
       .map((pair) => `${pair.join('=')}\n`)
       .join(''),
   )
-  writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ version: '3.9', ...override }))
-  const compose = (text: string) => sh(`${composeCommand} ${text}`, place)
+  writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ services: {}, ...override }))
+  const compose = (text: string) => sh(`docker compose ${text}`, place)
   removals.push(() => compose('down -v -t 1'))
   return compose
 }
