@@ -34,6 +34,7 @@ export const centre = project('centre', 'coordinator', {
   MAILSCOUT_OPERATOR_KEY: key,
   MAILSCOUT_BACKUP_PASSPHRASE: 'the passphrase of this run',
   MAILSCOUT_REFERENCES: 'scout@reference.example=reference:2525',
+  MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url: 'http://gateway:8080/?to={to}&text={text}' }]),
 })
 
 export const trustProxy = () =>
@@ -74,6 +75,18 @@ export async function startMailSystem(name: string, config: object): Promise<str
   writeFileSync(file, JSON.stringify({ ...config, state_dir: '/data' }))
   const container = await sh(`docker run -d --no-healthcheck --network ${network} --network-alias ${name} \
     -v ${file}:/etc/mailscout/responder.json:ro mailscout node responder/main.ts sink --listen 0.0.0.0:2525`)
+  removals.push(() => sh(`docker rm -f ${container}`))
+  return container
+}
+
+/** Returns its container, which logs the text of each SMS as a line. */
+export async function startGateway(): Promise<string> {
+  const program = `http.createServer(({ url }, response) => {
+    console.log(JSON.stringify(new URL(url, 'http://gateway').searchParams.get('text')))
+    response.end()
+  }).listen(8080)`
+  const container = await sh(`docker run -d --no-healthcheck --network ${network} --network-alias gateway \
+    mailscout node -e "${program}"`)
   removals.push(() => sh(`docker rm -f ${container}`))
   return container
 }

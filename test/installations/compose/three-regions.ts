@@ -6,7 +6,16 @@ import type { ProbeInstaller } from '../../../coordinator/contract/fleet/probe-i
 import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../../demo/setup.ts'
 import { builtProbe } from '../../support/probe/archive.ts'
 import { folder, key, prefix, root, sh, soon } from './docker.ts'
-import { api, centre, network, removeAll, startMailSystem, startProbe, trustProxy } from './site.ts'
+import {
+  api,
+  centre,
+  network,
+  removeAll,
+  startGateway,
+  startMailSystem,
+  startProbe,
+  trustProxy,
+} from './site.ts'
 
 type Backups = { files: { name: string; kind: string; made_at: string; is_encrypted: boolean }[] }
 
@@ -38,6 +47,7 @@ before(async () => {
   await sh('docker build -q -t mailscout .; docker build -q --target probe -t mailscout-probe .', root)
   await startCentre()
   await soon('the proxy', () => trustProxy().then(() => api.get('/v1/me')))
+  containers.gateway = await startGateway()
   const config = await responderConfig(api, (region) => `${prefix}-${region}:2525`)
   for (const name of ['customer', 'reference']) containers[name] = await startMailSystem(name, config)
   for (const [n, region] of demoRegions.entries())
@@ -107,10 +117,12 @@ test('coordinators that are killed in turn report an outage once', async () => {
     await soon(service, () => sh(`docker exec ${containers[service]} node bin/healthcheck.ts`))
   }
   await decided('down')
+  const alerts = async (start: RegExp) =>
+    (await logOf('gateway')).split('\n').filter((sms) => start.test(sms))
+  await soon('the alert', async () => (await alerts(/^"(\(repeat\) )?DOWN Demo/)).length > 0)
   await sh(`docker start ${containers.customer}`)
   await decided('up')
-  const lines = `${await logOf('coordinator-a')}\n${await logOf('coordinator-b')}`.split('\n')
-  assert.equal(lines.filter((line) => /^(?!\{|.*repeat).*(?<!MAYBE )DOWN Demo/.test(line)).length, 1)
+  assert.equal((await alerts(/^"DOWN Demo/)).length, 1, await logOf('gateway'))
 })
 
 test('a killed database causes only a log line', async () => {
