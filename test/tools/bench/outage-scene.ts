@@ -45,6 +45,7 @@ export type Scene = {
 export async function withScene<T>(
   size: Parameters<typeof addOutageData>[1] & { hasSecondCoordinator?: boolean },
   play: (scene: Scene) => Promise<T>,
+  settings: Record<string, string> = {},
 ): Promise<T> {
   const alertedMs = new Map<string, number>()
   const members: Member[] = []
@@ -65,6 +66,7 @@ export async function withScene<T>(
     MAILSCOUT_REFERENCES: 'echo@reference.example',
     // The default, because a shorter margin makes the safety net check more often.
     MAILSCOUT_SILENCE_MARGIN_S: '900',
+    ...settings,
   })
   const coordinator = await startCoordinator(settingsOf(0), { postgres: countingSettings })
   const { admin, pid } = coordinator

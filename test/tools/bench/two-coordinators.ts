@@ -20,12 +20,14 @@ const usualPeriodS = 1200
 const reportEveryMs = 1000
 const warmUpMs = sized(5000, 0)
 const healthyMs = sized(15_000, 2000)
+/** A backup follows the first monitors, and would count as the cost of the results of that moment. */
+const noBackups = { MAILSCOUT_BACKUP_KEEP: '0' }
 const costFactorMax = 1.3
 const sharePercentMax = 67
 
 export async function benchTwoCoordinators(): Promise<Row[]> {
-  const one = await withScene(size, measure)
-  const two = await withScene({ ...size, hasSecondCoordinator: true }, measure)
+  const one = await withScene(size, measure, noBackups)
+  const two = await withScene({ ...size, hasSecondCoordinator: true }, measure, noBackups)
   const costs = (['healthy', 'outage'] as const).flatMap((phase) =>
     (['coordinators', 'database'] as const).map((part): Row => {
       const [ours, floor] = [two[phase].cpuMsPerResult[part], one[phase].cpuMsPerResult[part]]
