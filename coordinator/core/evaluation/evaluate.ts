@@ -98,8 +98,9 @@ export function evaluateMonitor(
     state: withStalledProbes(withAbsences({ ...followed, blocked }, moment), moment),
     effects: [...withRunStart(evaluation.effects, followed), ...effects],
   }
+  // Each pass of these probes causes another evaluation. Only a pass of its own changes a pending monitor.
   const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
-    tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
+    followed.watched && tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
   )
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof, runs }
 }

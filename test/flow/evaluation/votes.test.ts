@@ -190,6 +190,17 @@ describe('marking for evaluation', () => {
     expect((await monitor.state()).awaiting_proof).toEqual([])
   })
 
+  test("a probe's other passes do not cause evaluations of a monitor that has never passed", async () => {
+    const monitor = await WatchedMonitor.create(own, { watched: false, regions: ['eu'] })
+    await monitor.report('eu', [{ outcome: 'refused', agoS: 1, tookS: 0.5 }], { controls: [] })
+    await monitor.evaluate()
+    await monitor.report('eu', [], { controls: [monitor.selfCheck(60)] })
+    expect(
+      await own.admin`select from monitor_states where monitor_id = ${monitor.id} and judge_at is null`,
+    ).toHaveLength(1)
+    expect(await monitor.state()).toMatchObject({ decision: 'pending', awaiting_proof: [] })
+  })
+
   test('a reply from another mail domain shows that a probe is healthy, but one from the same domain does not', async () => {
     const monitor = await WatchedMonitor.create(own)
     const neighbour = await WatchedMonitor.create(own, {
