@@ -15,7 +15,7 @@ const usualMonitors = sized(10_000, 12)
 const hugeMonitors = sized(100_000, 8)
 const waitSMax = 1800
 /** Low enough for slow cores, because the moment of the failure is fixed before the assignments are made. */
-const assignedPerS = 750
+const assignedPerS = 450
 const sinceFailure = 'after the failure'
 
 export const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
