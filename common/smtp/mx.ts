@@ -81,7 +81,7 @@ export async function resolveMailHosts(
   random: Pick<Runtime, 'randomBytes'>,
   { needsMx = false } = {},
 ): Promise<MailHost[]> {
-  const literal = addressLiteral(domain)
+  const literal = addressInLiteral(domain)
   if (literal !== undefined) return [{ host: literal, priority: 0, addresses: [withFamily(literal)] }]
   const name = checkDomain(domain)
   const exchanges = await mailExchanges(name, resolver)
@@ -127,7 +127,7 @@ export async function resolveHost(
   resolver: MailResolver,
   family?: AddressFamily,
 ): Promise<MailHost> {
-  const literal = isIP(host) === 0 ? addressLiteral(host) : host
+  const literal = isIP(host) === 0 ? addressInLiteral(host) : host
   if (literal !== undefined)
     return { host: literal, priority: 0, addresses: ofFamily([withFamily(literal)], family, host) }
   const name = checkDomain(host)
@@ -163,7 +163,7 @@ async function lookUp(name: string, resolver: MailResolver, error: unknown): Pro
 }
 
 /** `[192.0.2.1]` or `[IPv6:2001:db8::1]` (RFC 5321 §4.1.3). */
-function addressLiteral(domain: string): string | undefined {
+export function addressInLiteral(domain: string): string | undefined {
   const inside = /^\[(?:IPv6:)?([0-9a-fA-F:.]+)\]$/i.exec(domain)?.[1]
   return inside !== undefined && isIP(inside) !== 0 ? inside : undefined
 }

@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
 import { addressLiteral } from '../../common/smtp/dialogue.ts'
-import { isHostName } from '../../common/smtp/mx.ts'
+import { addressInLiteral, isHostName } from '../../common/smtp/mx.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
 import { passwordAdvice, UsageError } from './usage.ts'
@@ -75,7 +75,7 @@ export function mailAddress(name: string, text: string): string {
 
 export function heloOption(value: string | boolean | undefined): string | undefined {
   if (value === undefined) return undefined
-  const name = typeof value === 'string' ? value.replace(/^\[(?:IPv6:)?(.*)\]$|\.$/i, '$1') : ''
+  const name = typeof value === 'string' ? (addressInLiteral(value) ?? value.replace(/\.$/, '')) : ''
   if (isIP(name) !== 0) return addressLiteral(name)
   if (isHostName(name.toLowerCase())) return name
   throw new UsageError('--helo must be a host name, such as monitor.example.com.')
