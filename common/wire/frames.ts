@@ -53,8 +53,6 @@ const frame = <T extends string, P extends Record<string, TSchema>>(type: T, pro
 const Version = Type.String({ maxLength: 40 })
 const Code = Type.String({ maxLength: 60 })
 const Detail = Type.String({ maxLength: 1000 })
-/** Only between this release and 0.8 (versions.ts). */
-const capabilities = Type.Optional(Type.Array(Type.String({ maxLength: 40 }), { maxItems: 100 }))
 const errorFrame = frame('error', { code: Code, detail: Detail })
 
 /** Opaque text here. Probe certificates also travel in messages: see common/mail/token.ts. */
@@ -68,7 +66,7 @@ export const probeFrames = {
     version: Version,
     boot_id: Type.String({ maxLength: 64 }),
   }),
-  prove: frame('prove', { proof: CompactJws, capabilities }),
+  prove: frame('prove', { proof: CompactJws }),
   want_pages: frame('want_pages', { hashes: Type.Array(Thumbprint, { maxItems: 10_000 }) }),
   applied: frame('applied', { manifest_version: Type.Integer({ minimum: 1 }) }),
   batch: frame('batch', { id: Uuid, batch: CompactJws }),
@@ -95,7 +93,6 @@ export const coordinatorFrames = {
     nonce: Nonce,
     coordinator_certificate: CompactJws,
     proof: CompactJws,
-    capabilities,
   }),
   welcome: frame('welcome', {
     server_time: TimeMs,

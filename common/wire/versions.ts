@@ -18,45 +18,10 @@ export function isOlderVersion(version: string | null, coordinatorVersion: strin
   return (differences.find((difference) => difference !== 0) ?? 0) < 0
 }
 
-export const oldestVersion = '0.8.0'
+export const oldestVersion = '0.9.0'
 
 export const isTooOld = (version: string | null): boolean => isOlderVersion(version, oldestVersion)
 
-/**
- * Such a probe or coordinator knows neither `tls: none` and `verify_tls` of an account's server, nor a
- * discovered service's `certificate`. The probe rejects a certificate for another name even if it is in `ca`.
- * The coordinator knows neither a result's `other_certificates` nor the `certificates` of a health report.
- */
+/** Such a probe or coordinator must not be sent a field that this release has added. There is none yet. */
 export const isPreviousRelease = (version: string | null): boolean =>
-  !isTooOld(version) && isOlderVersion(version, '0.9.0-0')
-
-/** Version 0.8 uses each of these parts of the link only if the other side names it in the handshake. */
-export const capabilitiesOf08 = [
-  'login_backoff',
-  'fair_share',
-  'abilities',
-  'discovery',
-  'connect_options',
-  'deliverability',
-  'relay_cap',
-  'follow_ups',
-  'tls_rpt',
-  'blocklist_codes',
-  'service_routes',
-  'control_lookup',
-  'reason_codes',
-  'inbox_source',
-  'greetings',
-  'mx_answer',
-  'more_evidence',
-  'forwards',
-  'peer_checks',
-  'impairments',
-  'attempts',
-  'requests',
-  'network',
-  'central_mail',
-  'attempt_times',
-  'address_change',
-  'submission_ports',
-]
+  !isTooOld(version) && isOlderVersion(version, '0.10.0-0')

@@ -5,9 +5,7 @@ import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { isPreviousRelease } from '../../common/wire/versions.ts'
 import { probeLinkOf } from '../core/fleet/address-change.ts'
-import { planWithVerifiedTls, withVerifiedTls } from '../core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../core/operations/built-in.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
@@ -49,12 +47,9 @@ async function makeManifest(
   const buckets = await currentBuckets(context, session, changed ?? 'all')
   const references = [...settings.references]
   const page_hashes = hashesOn(buckets)
-  const takesChoices = !isPreviousRelease(session.version)
-  const mailbox = settings.forwardMailbox
-  const forward_mailbox = takesChoices ? mailbox : mailbox && withVerifiedTls(mailbox)
+  const forward_mailbox = settings.forwardMailbox
   const peers = await currentPeers(context, session)
-  const setting = await mailSettingOf(context, session.probe.id)
-  const mail = takesChoices ? setting : setting && planWithVerifiedTls(setting)
+  const mail = await mailSettingOf(context, session.probe.id)
   const address = announcedTo(context, session)
   const hash = sha256(
     JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail, address].filter(Boolean)),

@@ -21,7 +21,6 @@ export type Bucket = { size: number; mark: string | null; chunks: [hash: string,
 export type Session = {
   id: string
   probe: LinkedProbe
-  version: string
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
   buckets: readonly Bucket[]

@@ -4,7 +4,7 @@ import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../commo
 import { publicKeyFromX } from '../../common/mail/jws.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
-import { capabilitiesOf08, isPreviousRelease, isTooOld, oldestVersion } from '../../common/wire/versions.ts'
+import { isTooOld, oldestVersion } from '../../common/wire/versions.ts'
 import { problemKinds, withoutPeriod } from '../core/fleet/probe-problems/problem.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -58,7 +58,6 @@ export async function challenge(
       nonce,
       coordinator_certificate: await keys.certificate(),
       proof,
-      ...(isPreviousRelease(frame.version) && { capabilities: capabilitiesOf08 }),
     },
   }
 }

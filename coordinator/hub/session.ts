@@ -77,7 +77,6 @@ async function welcome(
   const session: Session = {
     id: uuidv7(runtime),
     probe,
-    version,
     socket,
     buckets: [],
     manifestVersion: 0,

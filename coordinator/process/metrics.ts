@@ -126,10 +126,6 @@ function addBacklog(registry: Registry, database: Database): void {
   gauge('monitors', 'Monitors by status', 'decision', ({ monitors }) =>
     monitors.map((count) => [count.decision, count.monitors]),
   )
-  // Operators have copied the alert rules of 0.8, which use it, and would fall silent. Delete it in 0.10.
-  gauge('pages', 'SMS in the last 24 h, by state', 'state', ({ pages }) =>
-    pages.flatMap(({ channel, state, count }) => (channel === 'sms' ? [[state, count]] : [])),
-  )
   gauge(
     'notifications',
     'Notifications in the last 24 h, by channel and state',

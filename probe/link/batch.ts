@@ -43,18 +43,6 @@ export function sortRecords(records: readonly SpooledRecord[]): SortedRecords {
   return { body, seqs, malformed }
 }
 
-/** Results are spooled before it is known which coordinator will get them. */
-export function forPreviousRelease({
-  health: { certificates: _, ...health },
-  ...batch
-}: ResultBatch): ResultBatch {
-  const results = batch.results.map(({ detail: { other_certificates: _, ...detail }, ...result }) => ({
-    ...result,
-    detail,
-  }))
-  return { ...batch, health, results }
-}
-
 function add(body: SortedRecords['body'], record: SpooledRecord): void {
   const value: unknown = JSON.parse(record.json)
   switch (record.kind) {

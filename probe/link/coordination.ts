@@ -114,14 +114,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   })
   const tokens = new AccessTokens({ runtime, identity, keys, send: (request) => link.send(request) })
   const requests = createRequestRunners(
-    {
-      runtime,
-      identity,
-      keys,
-      send: (answer) => link.send(answer),
-      coordinatorVersion: () => coordinatorVersion,
-      logger,
-    },
+    { runtime, identity, keys, send: (answer) => link.send(answer), logger },
     started,
   )
   const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>
@@ -147,7 +140,6 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (answer) => link.send(answer),
     logger,
   })
-  let coordinatorVersion: string | null = null
   const closed = (): void => {
     reporter.closed()
     assignments.abandon()
@@ -155,10 +147,9 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     tokens.closed()
     follower.review()
   }
-  const opened = (itsVersion: string): void => {
-    coordinatorVersion = itsVersion
+  const opened = (): void => {
     follower.review()
-    reporter.opened(itsVersion)
+    reporter.opened()
     secrets.opened()
     tokens.opened()
   }

@@ -31,8 +31,8 @@ const handshakeMsMax = 15_000
 const storageRetryMs = 5000
 
 export type LinkHandlers = {
-  /** A session has opened, and its `welcome` frame follows. `version` is the coordinator's. */
-  opened(version: string): void
+  /** A session has opened, and its `welcome` frame follows. */
+  opened(): void
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
   frame(frame: Delivery): Promise<void>
@@ -230,7 +230,7 @@ export class Link {
     this.#trouble = undefined
     this.#ends.clear()
     logger.info({ coordinator: session.address }, 'session open: the coordinator is authenticated')
-    handlers.opened(next.deliver.version)
+    handlers.opened()
   }
 
   /** In an open session, an error rejects only the frame. In the handshake, it rejects the coordinator. */

@@ -16,8 +16,6 @@ export type RunnerOptions = {
   identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>
   keys: Pick<CoordinatorKeys, 'trustedAt'>
   send: (frame: ProbeFrame) => void
-  /** Of the latest session. */
-  coordinatorVersion: () => string | null
   logger: Logger
 }
 

@@ -14,7 +14,6 @@ import {
   readResult,
   requestKinds,
 } from '../../common/wire/requests.ts'
-import { isPreviousRelease } from '../../common/wire/versions.ts'
 import { createRunner, type RunnerOptions } from './request-runner.ts'
 
 export type RequestHandlers = {
@@ -43,8 +42,7 @@ export const createRequestRunners = (options: RunnerOptions, handlers: () => Req
     }),
     async run(request, signal) {
       try {
-        const report = await handlers().discover(request, signal)
-        return isPreviousRelease(options.coordinatorVersion()) ? withoutCertificates(report) : report
+        return await handlers().discover(request, signal)
       } catch (error) {
         return refused(request.id, `The discovery failed: ${errorMessage(error).slice(0, 200)}`)
       }
@@ -86,11 +84,6 @@ async function runRequest<K extends RequestKind>(
   if (handler === undefined) throw new Error(unknownKind)
   return readResult(kind, await handler(readParams(kind, params), signal))
 }
-
-const withoutCertificates = (report: DiscoveryResult): DiscoveryResult => ({
-  ...report,
-  services: report.services.map(({ certificate: _, ...service }) => service),
-})
 
 const refused = (id: string, refusal: string): DiscoveryResult => ({
   id,

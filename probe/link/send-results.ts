@@ -14,8 +14,7 @@ import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { isPreviousRelease } from '../../common/wire/versions.ts'
-import { forPreviousRelease, sortRecords } from './batch.ts'
+import { sortRecords } from './batch.ts'
 import type { Identity } from './identity.ts'
 import { toCoordinator } from './parties.ts'
 import type { Spool } from './spool.ts'
@@ -50,7 +49,7 @@ export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
   /** The open session. Each gets a new object, so leftover work from the previous one can be detected. */
-  #session: { version: string | null } | undefined
+  #session: object | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0
   #healthDue = false
@@ -90,9 +89,9 @@ export class Reporter {
   }
 
   /** Call when a session opens. Resends all unacknowledged records, along with the probe's health. */
-  opened(version: string | null = null): void {
+  opened(): void {
     this.closed()
-    this.#session = { version }
+    this.#session = {}
     this.#healthDue = true
     void this.#pump()
   }
@@ -166,10 +165,9 @@ export class Reporter {
     this.#dropMalformed(malformed)
     const id = uuidv7(runtime)
     const reported = health()
-    const whole = { boot_id: runtime.bootId, health: reported, ...body }
     const batch = await seal(
       'result_batch',
-      isPreviousRelease(session.version) ? forPreviousRelease(whole) : whole,
+      { boot_id: runtime.bootId, health: reported, ...body },
       { ...toCoordinator(identity, runtime.wallMs()), id },
     )
     if (session !== this.#session) return true

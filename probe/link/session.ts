@@ -10,7 +10,7 @@
 import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
-import { capabilitiesOf08, isTooOld, oldestVersion } from '../../common/wire/versions.ts'
+import { isTooOld, oldestVersion } from '../../common/wire/versions.ts'
 import { type CertifiedKey, verifyCoordinatorCertificate } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 
@@ -80,10 +80,9 @@ async function answerChallenge(
     { nonce: frame.nonce },
     { key: self.keyPair, issuer: self.probeId, audience: self.installation, issuedAtMs: nowMs },
   )
-  const announced = frame.capabilities && { capabilities: capabilitiesOf08 }
   return {
     state: { phase: 'proving' },
-    send: { v: wireVersion, type: 'prove', proof, ...announced },
+    send: { v: wireVersion, type: 'prove', proof },
     coordinatorCertificate: frame.coordinator_certificate,
   }
 }

@@ -19,7 +19,7 @@ const monitors: Json[] = []
 async function add(name: string, region: string, columns: Json = {}) {
   const probe = await addProbe(api.admin, region, name)
   const usual = {
-    version: '0.9.0',
+    version: '0.10.0',
     health: healthOf(),
     last_seen_at: Date.now() + dayMs,
     return_address: `rt@${probe.id.slice(-6)}.probe.example`,
@@ -30,11 +30,11 @@ async function add(name: string, region: string, columns: Json = {}) {
 
 /** Sydney has been cut off for three hours, and one server was down for all of them before that. */
 async function addFleet(): Promise<void> {
-  const sydney = await add('Sydney', 'ap', { contradicted: 12, monitors_held: 12, version: '0.8.0' })
+  const sydney = await add('Sydney', 'ap', { contradicted: 12, monitors_held: 12, version: '0.9.0' })
   const frankfurt = await add('Frankfurt', 'eu', { asn: 64500 })
   const virginia = await add('Virginia', 'us', { health: throughRelay('smtp.relay.example') })
   await add('London', 'uk', { asn: 64500, impairments: ['disk_full'] })
-  await add('Tokyo', 'jp', { last_seen_at: Date.now() - hourMs, version: '0.7.0' })
+  await add('Tokyo', 'jp', { last_seen_at: Date.now() - hourMs, version: '0.8.0' })
   await add('Oslo', 'no', { drained_until: Date.now() + hourMs })
   await add('Lima', 'pe', { clock_offset_ms: 4000 })
   await add('Cairo', 'eg', { retired_at: Date.now() })
@@ -68,7 +68,7 @@ async function openOverview(): Promise<void> {
 
 describe.skipIf(chromiumPath === undefined)('locations', () => {
   beforeAll(async () => {
-    api = await startTestApi({ webRoot: webDirectory, probeFolder: await builtProbe(), version: '0.9.0' })
+    api = await startTestApi({ webRoot: webDirectory, probeFolder: await builtProbe(), version: '0.10.0' })
     const { ask } = await api.customer('Acme')
     for (let number = 1; number <= 12; number++) {
       const host = `mail${number}.example`

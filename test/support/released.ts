@@ -12,6 +12,7 @@ export const releases = {
   '0.6': '11daa4b4',
   '0.7': '8837d132',
   '0.8': '89082abf',
+  '0.9': '31f662cbc',
 }
 
 export function checkOutRelease(version: keyof typeof releases, folder: string): string {

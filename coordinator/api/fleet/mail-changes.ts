@@ -4,9 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep } from '../../../common/runtime.ts'
 import type { MailTrial } from '../../../common/wire/probe-mail.ts'
-import { isPreviousRelease } from '../../../common/wire/versions.ts'
 import type { ProbeMail, ProbeMailSetting, ProbeMailTest } from '../../contract/fleet/probe-mail.ts'
-import { hasTlsChoices } from '../../core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { tryAccount } from '../../flow/mailboxes/try-account.ts'
 import type { Actor } from '../../manage/actor.ts'
@@ -80,11 +78,6 @@ export class MailChanges {
     const refusal = whyFixed[sourceOf(this.#context, probe)]
     if (refusal !== undefined) throw new MailscoutError('CONFLICT', refusal)
     const mail = readMail(typed, await readSavedMail(reading, probeId))
-    if (hasTlsChoices(mail.plan) && probeId !== builtInProbeId && isPreviousRelease(probe.version))
-      throw new MailscoutError(
-        'CONFLICT',
-        'A login without verified TLS needs a probe of 0.9 or later: upgrade it',
-      )
     this.#requireCertifiable(probe, mail)
     await requireUnusedMailbox(reading, probeId, mail.plan)
     // Throws for settings that cannot be stored as its account.

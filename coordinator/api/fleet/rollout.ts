@@ -11,7 +11,6 @@ import { testFromNewLocations } from '../../manage/fleet/rollout.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { returnDomains } from '../../store/fleet/probes.ts'
 import { type RolloutRow, readRollout } from '../../store/fleet/rollout.ts'
-import { findBareMonitors } from '../../store/monitors/monitor-rows.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
@@ -24,7 +23,6 @@ const tags = ['probes']
 export function registerRollout(app: ApiServer, context: ApiContext): void {
   const read = (sql: Sql, monitor_ids: string[]) =>
     readRollout(sql, { limit, monitor_ids }, context.setup.returnDomains)
-  const step = { tags, body: RolloutRequest, response: { 200: RolloutDone } }
 
   app.get(
     '/rollout',
@@ -57,10 +55,12 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
     {
       config,
       schema: {
-        ...step,
+        tags,
         operationId: 'testNewLocations',
         summary: 'Repeat the trials of these monitors now',
         description: 'A trial that fails alerts nobody.',
+        body: RolloutRequest,
+        response: { 200: RolloutDone },
       },
     },
     (request, reply) =>
@@ -71,24 +71,6 @@ export function registerRollout(app: ApiServer, context: ApiContext): void {
           throw new RateLimited('These monitors were tested several times just now: try again later', 60)
         return { monitor_ids: await testFromNewLocations(tx, request.identity, allowed) }
       }),
-  )
-
-  app.post(
-    '/rollout/quorum',
-    {
-      config,
-      schema: {
-        ...step,
-        operationId: 'raiseQuorum',
-        summary: 'List the monitors that have a quorum of two or more',
-        description: 'The quorum rises by itself, so this changes nothing.',
-        deprecated: true,
-      },
-    },
-    async ({ body }) => {
-      const monitors = await findBareMonitors(context.database.system, null, body.monitor_ids)
-      return { monitor_ids: monitors.flatMap(({ id, quorum }) => (quorum > 1 ? id : [])) }
-    },
   )
 }
 

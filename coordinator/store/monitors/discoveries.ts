@@ -95,12 +95,11 @@ export async function saveDiscoveryResult(sql: Sql, probeId: string, report: Dis
 
 /** Until a probe has reported its abilities, it is taken to have an inbox and to send on port 25. */
 export async function readFleetAbilities(sql: Sql): Promise<FleetProbe[]> {
-  const rows = await sql<(Fitness & { id: string; version: string })[]>`
-    select id, version, ${fitnessColumns(sql)} from probes p
+  const rows = await sql<(Fitness & { id: string })[]>`
+    select id, ${fitnessColumns(sql)} from probes p
     where enrolled_at is not null and retired_at is null`
-  return rows.map(({ id, version, ...probe }) => ({
+  return rows.map(({ id, ...probe }) => ({
     id,
-    version,
     returns_mail: probe.abilities?.return_mail ?? true,
     has_relay: Boolean(probe.abilities?.relay),
     port_25_open: probe.abilities?.port_25 === 'open' && !lacksPort25(probe),

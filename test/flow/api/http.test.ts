@@ -275,7 +275,6 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       ...['GET', 'POST'].map((method) => `${method} /v1/probes/{id}/checks`),
       'GET /v1/sending-addresses',
       'POST /v1/rollout/tests',
-      'POST /v1/rollout/quorum',
       'GET /v1/api-keys',
       'GET /v1/api-keys/{id}',
       'GET /v1/audit-log',

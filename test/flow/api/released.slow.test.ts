@@ -18,12 +18,7 @@ const file = readFileSync(new URL('released.json.gz', import.meta.url))
 const released: Operations = operationsOf(dereference(JSON.parse(gunzipSync(file).toString())))
 
 /** What has been removed on purpose since. The changelog gives each replacement. */
-const removals = [
-  /\.recovery: required$|required properties recovery$/,
-  /^GET \/v1\/monitors request\.standing: pattern /,
-  / 20\d\.delivery_test: required$/,
-  / request\.body\.csv_base64: unknown field$/,
-]
+const removals = [/^POST \/v1\/rollout\/quorum is gone$/]
 const isAccidental = (change: string) => !removals.some((removal) => removal.test(change))
 
 let api: TestApi

@@ -6,6 +6,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { slotStartMs } from '../../../common/timetable.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
+import { oldestVersion } from '../../../common/wire/versions.ts'
 import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
 import { deleteMonitors } from '../../../coordinator/store/monitors/monitors.ts'
@@ -93,7 +94,7 @@ describe('a new monitor', () => {
 describe("a probe's abilities", () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
     takeHealth(own.admin, monitor.probe(region).id, {
-      version: '0.8.0',
+      version: oldestVersion,
       inbox_ok: true,
       inbox_detail: '',
       spool_depth: 0,

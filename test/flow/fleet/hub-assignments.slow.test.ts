@@ -59,12 +59,11 @@ beforeAll(async () => {
 })
 afterAll(() => own.drop())
 
-async function connect(version = '0.9.0') {
+async function connect() {
   const manifests: Manifest[] = []
   const jobs: Job[] = []
   const session = {
     probe: await findProbe(own.admin, monitor.probe('eu').id),
-    version,
     buckets: [],
     jobsSent: new Map(),
     socket: {
@@ -227,16 +226,6 @@ test('jobs and assignments say when to send a follow-up', async () => {
   const plans = [...jobs, ...assignments()].flatMap(({ plan }) => (plan.monitor_id === quick.id ? plan : []))
   expect(plans.map(({ overdue_s }) => overdue_s)).toEqual([30, 30])
   await own.admin`delete from jobs`
-})
-
-test.each([
-  ['0.8.0', 'starttls'],
-  ['0.9.0', 'none'],
-])('for a mailbox without TLS, a probe of %s gets the mode %s', async (version, tls) => {
-  const forwardMailbox = { address: 'f@scout.example', host: 'imap.example', port: 143, tls: 'none' }
-  using _ = vi.spyOn(context.settings, 'forwardMailbox', 'get').mockReturnValue(forwardMailbox as never)
-  const { manifests } = await connect(version)
-  expect(manifests[0]?.forward_mailbox).toEqual({ ...forwardMailbox, tls })
 })
 
 test('a chunk of the longest targets still fits into a frame', async () => {

@@ -113,18 +113,18 @@ test('a probe with an unknown key is told so in plain words', async () => {
 
 test('a probe that is too old is told how to upgrade, and its version is stored once it is proved', async () => {
   const probe = await enrolled()
-  const hello = { version: '0.7.0' }
+  const hello = { version: '0.8.0' }
   await knock({ ...probe, keyPair: createKeyPair() }, { hello })
   expect((await rowOf(probe))?.version).toBe('test')
   expect(await knock(probe, { hello })).toMatchObject({
     code: 'VERSION_UNSUPPORTED',
-    detail: expect.stringMatching(/version 0.7.0, and the coordinator needs 0.8.0 or later. Click Upgrade/),
+    detail: expect.stringMatching(/version 0.8.0, and the coordinator needs 0.9.0 or later. Click Upgrade/),
   })
-  expect(await rowOf(probe)).toMatchObject({ version: '0.7.0', session_id: null })
+  expect(await rowOf(probe)).toMatchObject({ version: '0.8.0', session_id: null })
 
-  expect(await knock(probe, { hello: { version: '0.8.0' } })).toMatchObject({ type: 'welcome' })
+  expect(await knock(probe, { hello: { version: '0.9.0' } })).toMatchObject({ type: 'welcome' })
   await knock(probe, { hello })
-  expect((await rowOf(probe))?.version, 'after an old copy has tried too').toBe('0.8.0')
+  expect((await rowOf(probe))?.version, 'after an old copy has tried too').toBe('0.9.0')
 })
 
 test('a refused knock changes nothing else, is written once a minute, and a session clears it', async () => {

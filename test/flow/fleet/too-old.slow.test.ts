@@ -31,7 +31,7 @@ test('one fault names the probes, their versions and the monitors, and ends with
     expect.stringContaining('FAULT All 3 probes are too old. Upgrade ap (0.7.0), eu (0.7.0) and us (0.5.0)'),
   ])
   expect((await shared()).text).toBe(
-    'All 3 probes are refused, because this coordinator needs 0.8.0 or later. This affects ap (0.7.0), ' +
+    'All 3 probes are refused, because this coordinator needs 0.9.0 or later. This affects ap (0.7.0), ' +
       'eu (0.7.0) and us (0.5.0). 10 monitors lost their quorum. Monitors affected: acme1, acme2, ' +
       "acme3, acme4, acme5 and 5 more. Click Upgrade on each probe's page, and run the command on its host.",
   )

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { noProxies } from '../../../common/http/proxies.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createKeyPair } from '../../../common/wire/keys.ts'
+import { oldestVersion } from '../../../common/wire/versions.ts'
 import { type RunningCoordinator, startCoordinator } from '../../../coordinator/app.ts'
 import { runRotation } from '../../../coordinator/commands/rotate-secrets.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
@@ -203,7 +204,7 @@ test('a probe gets only the passwords that its assignments name', async () => {
   const { enrolment_token: token } = await api('probes', { name: 'us-1', region: 'us' })
   const coordinators = [`ws://127.0.0.1:${port}/probe`]
   const dataDir = join(folder, 'curious')
-  const common = { runtime: systemRuntime, coordinators, proxies: noProxies, version: '0.8.0', logger }
+  const common = { runtime: systemRuntime, coordinators, proxies: noProxies, version: oldestVersion, logger }
   const identity = await enrol({
     ...common,
     token,

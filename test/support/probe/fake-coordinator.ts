@@ -16,6 +16,7 @@ import {
   readProbeFrame,
   writeFrame,
 } from '../../../common/wire/frames.ts'
+import { oldestVersion as version } from '../../../common/wire/versions.ts'
 import { freshNonce } from '../../../probe/link/link.ts'
 import type { Installation } from './installation.ts'
 
@@ -39,7 +40,6 @@ export class FakeCoordinator {
   greeting: Greeting
   /** What the welcome frame contains. */
   certificate = 'not.needed.here-but-long-enough'
-  version = '0.8.0'
 
   static async listen(installation: Installation, wallMs: () => number): Promise<FakeCoordinator> {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, perMessageDeflate: false })
@@ -113,7 +113,7 @@ export class FakeCoordinator {
     const frame = readProbeFrame(text)
     if (frame.type === 'hello') socket.send(writeFrame(await this.greeting(frame)))
     if (frame.type === 'prove') {
-      const { certificate, version } = this
+      const { certificate } = this
       socket.send(writeFrame({ v: 1, type: 'welcome', server_time: this.#wallMs(), certificate, version }))
     }
     const waiting = this.#waiters.findIndex(({ type }) => type === frame.type)

@@ -1,9 +1,8 @@
 import type { FleetProbe } from '../../../coordinator/core/monitors/discovery/fleet.ts'
 
-/** A current probe that has an inbox, and has not tried port 25 yet. */
+/** A probe that has an inbox, and has not tried port 25 yet. */
 export const fleetProbe = (changes: Partial<FleetProbe> = {}): FleetProbe => ({
   id: 'eu',
-  version: '0.8.0',
   returns_mail: true,
   has_relay: false,
   port_25_blocked: false,

@@ -3,6 +3,7 @@ import { minuteMs } from '../../../common/durations.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { Health, Outcome } from '../../../common/wire/results.ts'
+import { oldestVersion } from '../../../common/wire/versions.ts'
 import { countProbeTests } from '../../../coordinator/flow/fleet/probe-figures.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
@@ -13,7 +14,7 @@ import type { RecordedMonitor } from './records.ts'
 
 /** The report of a 0.1 probe, which later ones add to. */
 export const healthOf = (more: Partial<Health> = {}): Health => ({
-  version: '0.8.0',
+  version: oldestVersion,
   inbox_ok: true,
   inbox_detail: '',
   spool_depth: 0,

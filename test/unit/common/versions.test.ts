@@ -10,11 +10,11 @@ test('the oldest version that works is the release before this one', () => {
 
 test.each([
   ['0.1.0', true, false],
-  ['0.7.9', true, false],
-  ['0.8.0', false, true],
-  ['0.8.12', false, true],
-  ['0.9.0-rc.1', false, false],
-  ['0.10.0', false, false],
+  ['0.8.12', true, false],
+  ['0.9.0', false, true],
+  ['0.9.12', false, true],
+  ['0.10.0-rc.1', false, false],
+  ['0.11.0', false, false],
   ['dev', false, false],
   [null, false, false],
 ])('version %s is too old: %s, and the previous release: %s', (other, tooOld, previous) => {

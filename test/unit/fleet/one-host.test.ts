@@ -5,7 +5,6 @@ import { configOf, probeEnvironment } from '../../../bin/serve/probe-environment
 import { systemRuntime } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
-import { planWithVerifiedTls } from '../../../coordinator/core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
 import { evaluateReadiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
@@ -90,13 +89,6 @@ describe('the mail account', () => {
       expect(readMailAccount({ ...typed, password }, stored)).toEqual(account)
     },
   )
-
-  test('reaches a probe that knows no TLS choices with verified TLS', () => {
-    const imap = { host: 'imap.example', tls: 'none' } as const
-    const chosen = readMailAccount({ ...typed, imap, smtp: { ...typed.smtp, verify_tls: false } }, null)
-    const { account: sent } = planWithVerifiedTls(builtInMailOf(chosen, []))
-    expect([sent?.imap, sent?.smtp]).toStrictEqual([{ ...imap, port: 143, tls: 'starttls' }, account.smtp])
-  })
 
   test('gives its private CA to both servers, and keeps no password for a new one', () => {
     const { cert } = selfSigned('mail.example', systemRuntime)

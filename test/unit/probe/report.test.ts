@@ -79,19 +79,6 @@ function openReporter(inbox = { inbox_ok: true }) {
 const resultIds = ({ body }: Sent) => body.results.map(({ id }) => id)
 
 describe('reporting', () => {
-  it.each([
-    ['0.8.2', false],
-    ['0.9.0', true],
-  ])('sends further certificates to a coordinator of %s: %s', async (version, isSent) => {
-    const health = { inbox_ok: true, certificates: [] }
-    const { reporter, put, sent } = openReporter(health)
-    put({ ...resultOf(1), detail: { other_certificates: [] } })
-    reporter.opened(version)
-    const { body } = await sent()
-    expect('certificates' in body.health).toBe(isSent)
-    expect(body.results.map(({ detail }) => 'other_certificates' in detail)).toEqual([isSent])
-  })
-
   it('says within 3 s that an inbox has connected', async () => {
     const inbox = { inbox_ok: false }
     const { runtime, sent, greet } = openReporter(inbox)

@@ -2,7 +2,6 @@
 import { decodeJwt } from 'jose'
 import { expect, test, vi } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
-import type { DiscoveryResult } from '../../../common/wire/discovery.ts'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import { type ResultOf, requestKinds } from '../../../common/wire/requests.ts'
 import { seal } from '../../../common/wire/seal.ts'
@@ -12,25 +11,7 @@ import { Installation } from '../../support/probe/installation.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { probeId } from '../../support/probe/probe-parts.ts'
 
-const report: DiscoveryResult = {
-  id: uuidOf(1),
-  private_addresses: [],
-  notes: [],
-  services: [
-    {
-      role: 'imap',
-      host: 'imap.acme.example',
-      port: 993,
-      tls: 'implicit',
-      sources: ['guess'],
-      state: 'untrusted',
-      ms: 1,
-      certificate: { subject: 'imap', issuer: 'imap', valid_until: 1, sha256: 'AB', names_host: true },
-    },
-  ],
-}
-
-function startRunners(coordinatorVersion = '0.9.0') {
+function startRunners() {
   const home = new Installation()
   const runtime = new FakeRuntime()
   const running: { signal: AbortSignal; end: () => void }[] = []
@@ -39,28 +20,24 @@ function startRunners(coordinatorVersion = '0.9.0') {
     new Promise<ResultOf<'reach'>>((resolve) => {
       running.push({ signal, end: () => resolve({ outcome: 'accepted' }) })
     })
-  const { request: runner, discover } = createRequestRunners(
+  const { request: runner } = createRequestRunners(
     {
       runtime,
       identity: { probeId, keyPair: createKeyPair(), installation: home.name },
       keys: { trustedAt: () => () => home.coordinator.publicKey },
       send: (frame) => {
         if (frame.type === 'response') answers.push(decodeJwt(frame.response).body)
-        if (frame.type === 'discovered') answers.push(decodeJwt(frame.report).body)
       },
-      coordinatorVersion: () => coordinatorVersion,
       logger,
     },
-    () => ({ discover: async () => report, checkDomain: vi.fn(), requests: { reach } }),
+    () => ({ discover: vi.fn(), checkDomain: vi.fn(), requests: { reach } }),
   )
   const signer = { key: home.coordinator, issuer: home.name, audience: probeId }
   const ask = async (n: number, kind = 'reach') => {
     const body = { id: uuidOf(n), kind, params: { address: 'rt@eu.probe.example' } }
     await runner.accept(await seal('request', body, signer))
   }
-  const lookUp = async () =>
-    discover.accept(await seal('discovery_request', { id: report.id, subject: 'acme.example' }, signer))
-  return { runtime, runner, running, answers, ask, lookUp }
+  return { runtime, runner, running, answers, ask }
 }
 
 test('a repeated request runs once, a fifth is told to wait, and an unknown one to upgrade', async () => {
@@ -88,14 +65,4 @@ test('a request that is cut off by its time limit or a stop is not answered', as
   await ask(3)
   for (const { end } of running) end()
   await expect.poll(() => answers).toEqual([{ id: uuidOf(3), result: { outcome: 'accepted' } }])
-})
-
-test.each([
-  ['0.8.0', false],
-  ['0.9.0', true],
-])('a coordinator of %s gets the certificate of an untrusted server: %s', async (version, isSent) => {
-  const { answers, lookUp } = startRunners(version)
-  await lookUp()
-  await expect.poll(() => answers).toHaveLength(1)
-  expect(JSON.stringify(answers).includes('names_host')).toBe(isSent)
 })

@@ -59,22 +59,16 @@ describe('the session', () => {
       type: 'welcome',
       server_time: nowMs,
       certificate: 'x'.repeat(30),
-      version: '0.8.0',
+      version: '0.9.0',
     }
     expect(await step(proving.state, welcome, self, nowMs)).toEqual({
       state: { phase: 'open' },
       deliver: welcome,
     })
-    await expect(step(proving.state, { ...welcome, version: '0.7.0' }, self, nowMs)).rejects.toMatchObject({
+    await expect(step(proving.state, { ...welcome, version: '0.8.0' }, self, nowMs)).rejects.toMatchObject({
       code: 'VERSION_UNSUPPORTED',
-      message: 'The coordinator has version 0.7.0, and this probe needs 0.8.0 or later',
+      message: 'The coordinator has version 0.8.0, and this probe needs 0.9.0 or later',
     })
-  })
-
-  it('announces the capabilities of 0.8 only to a coordinator that announces some', async () => {
-    expect((await step(greeting, genuine, self, nowMs)).send).not.toHaveProperty('capabilities')
-    const announcing = { ...genuine, capabilities: ['login_backoff'] } as CoordinatorFrame
-    expect((await step(greeting, announcing, self, nowMs)).send).toHaveProperty('capabilities.length', 27)
   })
 
   const day = 86_400_000

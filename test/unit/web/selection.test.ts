@@ -63,11 +63,11 @@ describe('a server with an untrusted certificate', () => {
     names_host: true,
     pem: 'PEM',
   }
-  function proposedFor(changes: Partial<DiscoveredService>, version = '0.9.0') {
+  function proposedFor(changes: Partial<DiscoveredService>) {
     const imap = { ...answered, role: 'imap', host: 'imap.acme.example', port: 993 } as const
     const services = [{ ...imap, state: 'untrusted' as const, certificate, ...changes }]
     const found = { subject: 'ann@acme.example', probe_id: '', report: { ...report, services } }
-    const all = propose(found, [fleetProbe({ version, returns_mail: false })]).proposals as Proposal[]
+    const all = propose(found, [fleetProbe({ returns_mail: false })]).proposals as Proposal[]
     return all.filter(({ role }) => role === 'imap' || role === 'mailbox')
   }
   const trusted = ['imap.acme.example AB']
@@ -97,12 +97,8 @@ describe('a server with an untrusted certificate', () => {
     expect(JSON.stringify(monitorsOf({ ...typed, trusted, ticked }))).not.toContain(typed.password)
   })
 
-  test.each([
-    [true, '0.8.0', 'PEM'],
-    [false, '0.8.0', null],
-    [false, '0.9.0', 'PEM'],
-  ])('with the right name (%s) and a probe of %s, the user can trust %s', (names_host, version, pem) => {
-    const [check] = proposedFor({ certificate: { ...certificate, names_host } }, version)
-    expect(check?.untrusted[0]?.certificate?.pem).toBe(pem)
+  test('can be trusted even if its certificate has another name', () => {
+    const [check] = proposedFor({ certificate: { ...certificate, names_host: false } })
+    expect(check?.untrusted[0]?.certificate?.pem).toBe('PEM')
   })
 })

@@ -3,7 +3,6 @@
 /** The abilities of an active probe. */
 export type FleetProbe = {
   id: string
-  version: string
   returns_mail: boolean
   has_relay: boolean
   port_25_blocked: boolean

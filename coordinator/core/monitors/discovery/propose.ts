@@ -1,7 +1,6 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
 
 import type { DiscoveredService, DiscoveryResult } from '../../../../common/wire/discovery.ts'
-import { isPreviousRelease } from '../../../../common/wire/versions.ts'
 import { inUnicode } from '../../text/international-domains.ts'
 import { operatorReader, type Reader, remedyFor } from '../../text/remedies.ts'
 import { type FleetProbe, whyNoMessages } from './fleet.ts'
@@ -23,11 +22,10 @@ import {
 export type Discovered = { subject: string; probe_id: string; report: DiscoveryResult }
 
 export function propose(
-  { subject, probe_id, report: found }: Discovered,
+  { subject, probe_id, report }: Discovered,
   probes: readonly FleetProbe[],
   { reader = operatorReader, hasForwardMailbox = false } = {},
 ): { proposals: Proposal[]; advice: Advice[] } {
-  const report = { ...found, services: found.services.map((one) => trustableIn(probes, one)) }
   const isBlocked = seemsBlocked(report, probes.find(({ id }) => id === probe_id)?.port_25_blocked ?? false)
   const fleet = probes.map((probe) =>
     probe.id === probe_id ? { ...probe, port_25_blocked: isBlocked } : probe,
@@ -47,14 +45,6 @@ export function propose(
     proposals: [...(domainCheck ? [domainCheck] : []), ...servers, ...messages.map(inFleet)],
     advice: advise(report, fleet, isBlocked, reader),
   }
-}
-
-/** A probe of 0.8 would fail a server whose certificate has another name, and could cause a false alert. */
-function trustableIn(fleet: readonly FleetProbe[], service: DiscoveredService): DiscoveredService {
-  if (service.certificate?.names_host !== false || !fleet.some(({ version }) => isPreviousRelease(version)))
-    return service
-  const { pem: _, ...certificate } = service.certificate
-  return { ...service, certificate, reason: `${service.reason} Trusting it needs probes of 0.9 or later.` }
 }
 
 /** One MX that is down is no sign of a blocked port, unless other ports work and no MX answers. */

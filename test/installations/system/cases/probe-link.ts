@@ -7,6 +7,7 @@ import { readEnrolmentToken, writeEnrolmentToken } from '../../../../common/wire
 import { createKeyPair, installationName, type KeyPair } from '../../../../common/wire/keys.ts'
 import type { TestResult } from '../../../../common/wire/results.ts'
 import { type SealOptions, seal } from '../../../../common/wire/seal.ts'
+import { oldestVersion as version } from '../../../../common/wire/versions.ts'
 import type { Probe } from '../lab/api.ts'
 import { useMailscout } from '../lab/current.ts'
 import type { Mailscout } from '../lab/mailscout.ts'
@@ -15,7 +16,6 @@ import { until } from '../lab/until.ts'
 import type { Watched } from '../lab/watched.ts'
 
 const v = 1
-const version = '0.8.0'
 const returnAddress = 'rt@stray.probe.test'
 
 describe('the probe link of the coordinator', () => {
