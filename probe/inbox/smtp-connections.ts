@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net'
 import type { SMTPServerOptions, SMTPServerSession } from 'smtp-server'
 import { ipv6Groups } from '../../common/smtp/address-policy.ts'
 import type { InboundConnection } from './inbox.ts'
-import { hasFailedTls } from './prompt-server.ts'
+import { hasFailedTls } from './tracking-server.ts'
 
 /** How many addresses with failed TLS are remembered. Any further ones are still offered TLS. */
 const withoutTlsMax = 1000

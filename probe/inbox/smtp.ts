@@ -12,7 +12,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { InboxSource } from '../../common/wire/results.ts'
 import { type Certificate, type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail, rawBytesMax } from './inbox.ts'
-import { openedAtMs, PromptServer } from './prompt-server.ts'
+import { openedAtMs, TrackingServer } from './tracking-server.ts'
 import { connectionHandlers, connectionOf, reply } from './smtp-connections.ts'
 
 export type SmtpInboxOptions = {
@@ -60,7 +60,7 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
     refused_connections: 0,
   }
   let state: InboxState = { ok: false, source: null, detail: 'not started', sinceWallMs: runtime.wallMs() }
-  let server: PromptServer | undefined
+  let server: TrackingServer | undefined
   let stopRenewing = (): void => {}
 
   const setState = (source: InboxSource | null, detail: string): void => {
@@ -69,7 +69,7 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
 
   return {
     async start() {
-      server = new PromptServer(handlers(options, counters), runtime)
+      server = new TrackingServer(handlers(options, counters), runtime)
       server.on('error', (error) => logger.debug({ error: errorMessage(error) }, 'a sender disconnected'))
       await listening(server, options)
       server.server.on('error', (error) => setState(null, `the listener failed: ${error.message}`))
@@ -129,6 +129,8 @@ function handlers(options: SmtpInboxOptions, counters: Counters): SMTPServerOpti
     ...certificate,
     name: options.name ?? domainOf(returnAddress),
     banner: 'Mailscout return address',
+    // The default waits 100 ms to catch early talkers, which would add to every measured return time.
+    greetingDelay: 0,
     size: rawBytesMax,
     rejectOversized: true,
     maxClients: options.connectionsMax ?? connectionsMaxDefault,

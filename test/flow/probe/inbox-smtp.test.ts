@@ -94,27 +94,12 @@ describe("the probe's own inbox", () => {
   })
 
   it('sends its banner without delay', async () => {
-    const { send } = await inboxWith(async () => 'recorded')
-    const banners: number[] = []
-    for (let run = 0; run < 5; run += 1)
-      banners.push((await send()).stages.find(({ name }) => name === 'banner')?.ms ?? 999)
-    expect(Math.min(...banners)).toBeLessThan(50)
-  })
-
-  it("greets once, although the library's timer fires again", async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const { port } = await inboxWith(async () => 'recorded')
-    const socket = connect(port, '127.0.0.1')
-    let heard = ''
-    socket.on('data', (chunk: Buffer) => {
-      heard += chunk.toString()
-    })
-    await once(socket, 'data')
-    vi.advanceTimersByTime(100)
-    socket.write('NOOP\r\n')
-    await once(socket, 'data')
-    socket.destroy()
-    expect(heard).toMatch(/^220 [^\n]*\r\n250 [^\n]*\r\n$/)
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const banner = dialogue(port, [])
+    while (vi.getTimerCount() === 0) await new Promise((resolve) => setImmediate(resolve))
+    vi.advanceTimersByTime(1)
+    expect(await banner).toMatch(/^220 /)
   })
 
   it('accepts mail only for its return address, ignoring case', async () => {

@@ -1,4 +1,4 @@
-/** An SMTP server that greets without delay, and tracks when each session began and whether TLS failed. */
+/** An SMTP server that tracks when each session began and whether TLS failed. */
 import type { Socket } from 'node:net'
 import { SMTPServer, type SMTPServerOptions, type SMTPServerSession } from 'smtp-server'
 import { SMTPConnection, type SMTPConnectionOptions } from 'smtp-server/lib/smtp-connection.js'
@@ -14,32 +14,15 @@ export const openedAtMs = (session: SMTPServerSession): number | undefined => op
 export const hasFailedTls = (session: SMTPServerSession): boolean =>
   startedTls.has(session) && !session.secure
 
-/**
- * smtp-server (3.21) waits 100 ms before each banner to catch early talkers, with no option to disable it.
- * That wait would add to every measured return time. `init` sets the timer, so we make the connection ready
- * at once and ignore the timer's later call.
- */
-class PromptConnection extends SMTPConnection {
-  #isReady = false
-
-  override init(): void {
-    super.init()
-    this.connectionReady()
-  }
-
-  override connectionReady(next?: () => void): void {
-    if (this.#isReady) return
-    this.#isReady = true
-    super.connectionReady(next)
-  }
-
+/** smtp-server reports a failed handshake without its session. */
+class TrackedConnection extends SMTPConnection {
   override upgrade(callback: () => void, secureCallback?: () => void): void {
     startedTls.add(this.session)
     super.upgrade(callback, secureCallback)
   }
 }
 
-export class PromptServer extends SMTPServer {
+export class TrackingServer extends SMTPServer {
   readonly #runtime: Runtime
 
   constructor(options: SMTPServerOptions, runtime: Runtime) {
@@ -48,7 +31,7 @@ export class PromptServer extends SMTPServer {
   }
 
   override connect(socket: Socket, socketOptions?: SMTPConnectionOptions): void {
-    const connection = new PromptConnection(this, socket, socketOptions)
+    const connection = new TrackedConnection(this, socket, socketOptions)
     openedAt.set(connection.session, this.#runtime.monotonicMs())
     this.connections.add(connection)
     connection.on('error', (error: Error) => this.emit('error', error))
