@@ -12,8 +12,8 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { InboxSource } from '../../common/wire/results.ts'
 import { type Certificate, type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail, rawBytesMax } from './inbox.ts'
-import { openedAtMs, TrackingServer } from './tracking-server.ts'
 import { connectionHandlers, connectionOf, reply } from './smtp-connections.ts'
+import { openedAtMs, TrackingServer } from './tracking-server.ts'
 
 export type SmtpInboxOptions = {
   host: string
