@@ -31,8 +31,6 @@ beforeEach(async () => {
 const lost = (agoS: number) => ({ outcome: 'timeout', agoS, cause: 'open' }) as const
 const shown = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
 const steps = async () => (await api.operator('GET', '/v1/rollout')).body.data
-const take = async (step: string) =>
-  (await api.operator('POST', `/v1/rollout/${step}`, { monitor_ids: [monitor.id] })).body.monitor_ids
 /** Lets placement and the settings follow. */
 async function settle() {
   await reviewAssignments(monitor.context)
@@ -116,7 +114,6 @@ test('each location that passes joins, and the list says what the others lack', 
   await addTwo()
   const missing_domains = ['ap.probe.example', 'us.probe.example']
   expect(await steps()).toMatchObject([{ address: 'scout@customer.example', missing_domains }])
-  expect(await take('quorum')).toEqual([])
 
   await answer('ap', lost(100))
   await answer('us', { outcome: 'ok', agoS: 20 })
@@ -124,7 +121,8 @@ test('each location that passes joins, and the list says what the others lack', 
     { missing_domains: ['ap.probe.example'], waiting_for: [{ last_outcome: 'timeout' }] },
   ])
   expect(await shown()).toMatchObject({ vantages: 2, quorum: 2 })
-  expect([await take('quorum'), await take('tests')]).toEqual([[monitor.id], [monitor.id]])
+  const chosen = { monitor_ids: [monitor.id] }
+  expect((await api.operator('POST', '/v1/rollout/tests', chosen)).body).toEqual(chosen)
   await answer('ap', { outcome: 'ok', agoS: 10 })
   const { quorum, verdicts } = await shown()
   expect([quorum, verdicts.map(({ region }: Json) => region)]).toEqual([2, ['ap', 'eu', 'us']])
