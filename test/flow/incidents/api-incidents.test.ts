@@ -157,7 +157,9 @@ test('a monitor shows its maximum time to alert, as configured and with the curr
   }
   const bounds = async () => {
     const { body } = await ask('GET', `/v1/monitors/${monitor.id}`)
-    return [body.detection_bound_s, body.detection_bound_now_s, ...body.detection_bound_lacks]
+    // Nothing evaluates here, so the backlog's share grows with the time that this file has run.
+    const nowS = body.detection_bound_now_s && body.detection_bound_now_s - body.evaluation_delay_s
+    return [body.detection_bound_s, nowS, ...body.detection_bound_lacks]
   }
   // Nobody is alerted before the first reply, or without a policy.
   expect(await bounds()).toEqual([1660, null, 'policy', 'return'])
