@@ -2,8 +2,8 @@
  * Dovecot beside the Postfix of a mail host: it serves the users' Maildirs over IMAPS on port 993, and as
  * further settings say.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import type { MailHost } from './mail-host.ts'
 import { awaitPort, mustRunInside, type Program, type Programs } from './processes.ts'
 
@@ -40,12 +40,36 @@ export class Dovecot {
   setPassword(user: string, password: string): void {
     const lines = readFileSync(this.#passwords, 'utf8').split('\n')
     const others = lines.filter((line) => line !== '' && !line.startsWith(`${user}:`))
-    writeFileSync(this.#passwords, [...others, `${user}:{PLAIN}${password}`, ''].join('\n'))
+    // Renamed, so that a login meanwhile does not find an empty file.
+    writeFileSync(`${this.#passwords}.new`, [...others, `${user}:{PLAIN}${password}`, ''].join('\n'))
+    renameSync(`${this.#passwords}.new`, this.#passwords)
   }
 
   async start(): Promise<void> {
     this.#program.start()
     await awaitPort(this.#mailHost.host, 993)
+  }
+
+  /**
+   * Starts a second Dovecot that only checks these passwords, and returns its socket for Postfix. `configure`
+   * restarts the first one's authentication, and Postfix would lose the logins that it has begun.
+   */
+  async startSaslServer(programs: Programs): Promise<string> {
+    const directory = join(dirname(this.#file), 'sasl')
+    mkdirSync(directory)
+    const [file, socket] = [join(directory, 'dovecot.conf'), join(directory, 'run/auth-for-postfix')]
+    const settings = `protocols = none
+service auth {
+  unix_listener ${basename(socket)} {
+    mode = 0666
+  }
+}
+`
+    const { host, certificateFile } = this.#mailHost
+    writeFileSync(file, dovecotConfiguration(directory, this.#passwords, certificateFile) + settings)
+    const command = ['/usr/sbin/dovecot', '-F', '-c', file]
+    await programs.start({ name: `dovecot-sasl-${host.name}`, at: host, command }).awaitLog(/starting up/)
+    return socket
   }
 
   log(): string {

@@ -92,10 +92,9 @@ export class MailServices {
         mode: 0o755,
       },
     )
-    const login = ['smtpd_sasl_type=dovecot', `smtpd_sasl_path=${started.#directory}/run/auth-for-postfix`]
-    // While Dovecot reloads its settings, Postfix cannot verify logins, and would pause for a minute.
-    const patience = ['service_throttle_time=1s']
-    await mustRunInside(mailHost.host, ['postconf', ...login, ...patience, 'smtpd_sasl_auth_enable=yes'])
+    const socket = await started.#dovecot.startSaslServer(lab.programs)
+    const login = ['smtpd_sasl_type=dovecot', `smtpd_sasl_path=${socket}`, 'smtpd_sasl_auth_enable=yes']
+    await mustRunInside(mailHost.host, ['postconf', ...login])
     await started.#configure({})
     await started.#dovecot.start()
     await Promise.all(services.map((service) => started.#startTarpit(ports[service], holdMs)))
@@ -218,11 +217,6 @@ plugin {
 service after-login {
   executable = script-login ${afterLogin}
   unix_listener after-login {
-  }
-}
-service auth {
-  unix_listener auth-for-postfix {
-    mode = 0666
   }
 }
 ${listener('imap')}${listener('pop3')}${sites.map(site).join('')}`
