@@ -14,6 +14,7 @@ import { dropEarlierAlerts, passAlertTime } from '../../support/alerting/time.ts
 import { type Json, startTestApi } from '../../support/coordinator/api.ts'
 import { evaluateNextReceipt } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { clockedDatabase } from '../../support/database/clock.ts'
 import { loopbackAllowed, startChatProviders } from '../../support/notifications/chat-providers.ts'
 import { startMailAccount } from '../../support/notifications/operator-accounts.ts'
 import { type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
@@ -27,7 +28,8 @@ async function send({ to }: { to: string }) {
 }
 const settings = testSettings({ network: loopbackAllowed, gateways: [{ name: 'sms', kind: 'http', send }] })
 const [api, providers, mail] = await Promise.all([
-  startTestApi({ settings }),
+  // By a real clock, a retry would be due after two seconds, and a slow machine would make more attempts.
+  clockedDatabase().then((own) => startTestApi({ settings }, own)),
   startChatProviders(),
   startMailAccount(),
 ])

@@ -19,12 +19,7 @@ export type Host = Awaited<ReturnType<typeof startHost>>
 type Options = { webRoot?: string; publicUrl?: string; references?: [] }
 
 export async function startHost({ references, ...options }: Options = {}) {
-  // Planning takes longer than running, in tables this small.
-  const own = await clockedDatabase(undefined, (admin) =>
-    admin.unsafe(`do $$ begin
-      execute format('alter database %I set plan_cache_mode = force_generic_plan', current_database());
-    end $$`),
-  )
+  const own = await clockedDatabase()
   const now = { wallMs: startMs, monotonicMs: 0, random: new Random(0n), onSms(_: Sms) {} }
   const runtime: Runtime = {
     ...systemRuntime,

@@ -30,6 +30,8 @@ export async function clockedDatabase(
     grant select on clock.time to public;
     do $$ declare one record; begin
       execute format('alter database %I set search_path = public, clock, pg_catalog', current_database());
+      -- Planning takes longer than running, in tables this small.
+      execute format('alter database %I set plan_cache_mode = force_generic_plan', current_database());
       for one in select table_name, column_name from information_schema.columns
         where table_schema = 'public' and column_default = 'now()'
       loop
