@@ -1,11 +1,12 @@
 /** The thread that parses rows also sends alerts, so a large result must be cheap and leave it turns. */
+
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
+import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
-import { runInThisContext } from 'node:vm'
-import { expect, onTestFinished, test } from 'vitest'
-import type { Sql } from '../../../coordinator/store/db/connection.ts'
+import { promisify } from 'node:util'
+import { expect, inject, onTestFinished, test } from 'vitest'
 import { bytesPerTurn, readInTurns } from '../../../coordinator/store/db/driver/dial/read-in-turns.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 
@@ -26,19 +27,13 @@ test('only a part of a large result is parsed in one turn of the event loop', as
   expect(rowsInTurns.reduce((most, rows) => Math.max(most, rows)) * rowBytes).toBeLessThan(4 * bytesPerTurn)
 })
 
-test.each(['alone', 'in a transaction'])('wide rows are no hash tables, with a statement %s', async (how) => {
-  const own = await freshDatabase()
-  onTestFinished(own.drop)
-  setFlagsFromString('--allow-natives-syntax')
-  const isFast: (row: unknown) => boolean = runInThisContext('(row) => %HasFastProperties(row)')
-  const columns = Array.from({ length: 30 }, (_, n) => `${n} as "${how} ${n}"`).join()
-  const twice = async (sql: Sql) => {
-    await sql`select ${sql.unsafe(columns)}`
-    return await sql`select ${sql.unsafe(columns)}`
-  }
-  const [row] = await (how === 'alone' ? twice(own.admin) : own.admin.begin(twice))
-  expect(Object.keys(row ?? {})).toHaveLength(30)
-  expect(isFast(row)).toBe(true)
+// In a process of its own, because V8 stops making new shapes once earlier tests have made too many.
+test('wide rows are no hash tables', async () => {
+  const script = join(import.meta.dirname, '../../support/database/row-shape-child.ts')
+  const args = ['--allow-natives-syntax', script, JSON.stringify(inject('databaseServer'))]
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  const fast = { columns: 30, isFast: true }
+  expect(JSON.parse(stdout)).toEqual({ alone: fast, inTransaction: fast })
 })
 
 test('a socket that its reader has paused stays paused', async () => {

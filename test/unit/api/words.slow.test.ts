@@ -86,13 +86,13 @@ test('a request with very many errors is answered at once, with the first ones',
   const part = parts.find(({ name }) => name === 'PATCH /monitors/:id body')
   const target = { address: '@'.repeat(120_000), host: ';'.repeat(120_000) }
   const many = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`x${at}`, at]))
-  const startedMs = performance.now()
+  const before = process.threadCpuUsage()
   expect(part && errorsOf(part, { target }).map(({ field }) => field)).toEqual([
     'target.address',
     'target.host',
   ])
   expect(part && errorsOf(part, many)).toHaveLength(20)
-  expect(performance.now() - startedMs).toBeLessThan(2000)
+  expect(process.threadCpuUsage(before).user / 1000).toBeLessThan(2000)
 })
 
 test.each<[string, unknown, string, string]>([

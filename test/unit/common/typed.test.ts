@@ -28,9 +28,9 @@ test.each([
 })
 
 test('long runs of spaces and punctuation are handled quickly', () => {
-  const startedMs = performance.now()
+  const before = process.threadCpuUsage()
   for (const run of [' ', '\u200b', ' \u200b', '\t']) oneLine(`a${run.repeat(200_000)}b`)
-  expect(performance.now() - startedMs).toBeLessThan(2000)
+  expect(process.threadCpuUsage(before).user / 1000).toBeLessThan(2000)
 })
 
 describe('a mail address', () => {
