@@ -1,4 +1,5 @@
 /** `mailscout probe`: reads the settings and starts; stops on SIGTERM, SIGINT or an unexpected error. */
+import { flushCompileCache } from 'node:module'
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
 import { describeFailure, isBug } from '../common/host/failure.ts'
 import { requireWritable } from '../common/host/folders.ts'
@@ -47,6 +48,8 @@ try {
   for (const warning of config.proxies.warnings) logger.warn(warning)
   await requireWritable(config.dataDir, 'data')
   running = await startProbe({ config, runtime: systemRuntime, logger, signal: stopping.signal })
+  // Otherwise Node holds NODE_COMPILE_CACHE in memory until it exits, and a kill loses it.
+  flushCompileCache()
 } catch (error) {
   fail(error)
 }
