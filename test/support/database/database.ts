@@ -2,8 +2,14 @@
 import { inject } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
+import {
+  connectionsMin,
+  defaultPoolSizes,
+  poolSizesWithin,
+} from '../../../coordinator/core/operations/connection-budget.ts'
 import { connect, type DatabaseAddress, type SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { type Database, openPrepared } from '../../../coordinator/store/db/database.ts'
+import { byLevel } from '../thorough.ts'
 import { adminSession, inDatabase } from './address.ts'
 
 export type TestDatabase = {
@@ -31,9 +37,12 @@ export async function freshDatabase(): Promise<TestDatabase> {
   }
 }
 
+/** Each connection prepares and plans every statement again, so the gate has the fewest that are supported. */
+const poolSizes = byLevel({ gate: poolSizesWithin(connectionsMin(false), false), all: defaultPoolSizes })
+
 /** Opens a copy of the template, which needs none of the preparations of a start. */
 export const openCopy = (address: DatabaseAddress): Database =>
-  openPrepared({ address, logger: silentLogger, runtime: systemRuntime }, inject('databaseRole'))
+  openPrepared({ address, logger: silentLogger, runtime: systemRuntime, poolSizes }, inject('databaseRole'))
 
 /** A database without our tables, or with those of `template`, for tests of the preparation itself. */
 export async function emptyDatabase(

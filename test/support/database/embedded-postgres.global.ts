@@ -26,6 +26,16 @@ declare module 'vitest' {
 /** Several times what a run needs. A container often has only 64 MB. */
 const memoryBytesMin = 3 * 2 ** 30
 
+const settings = {
+  // Test data need not survive a power failure.
+  fsync: 'off',
+  full_page_writes: 'off',
+  wal_level: 'minimal',
+  max_wal_senders: '0',
+  max_connections: '200',
+  update_process_title: 'off',
+}
+
 /** Returns the teardown. The projects of one run share this module, so it keeps no state. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   const template = `mailscout_template_${process.pid}_${project.name.replaceAll('-', '_')}`
@@ -77,8 +87,7 @@ async function startThrowaway(): Promise<{ server: DatabaseAddress; stop(): Prom
     programPath: process.env.PATH,
     logger: silentLogger,
     runtime: systemRuntime,
-    // Test data need not survive a power failure.
-    settings: { fsync: 'off', full_page_writes: 'off', max_connections: '200', update_process_title: 'off' },
+    settings,
   })
   // After a Ctrl-C, Vitest exits without the teardown, and the server would stay and hold its memory.
   const abandon = () => {
