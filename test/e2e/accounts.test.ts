@@ -12,6 +12,7 @@ import { loadAxe } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { codeAt, password } from '../support/coordinator/people.ts'
 import { logoOf } from '../support/samples/logos.ts'
+import { variant } from '../support/variant.ts'
 
 let api: TestApi
 let browser: Browser
@@ -137,7 +138,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await expect.poll(() => page.getByRole('main').textContent()).toContain('reset the account of person')
   })
 
-  test('requires a second factor, invites a colleague, and removes them', async () => {
+  variant('requires a second factor, invites a colleague, and removes them', async () => {
     const create = async (path: string, body: object) => (await own.ask('POST', `/v1/${path}`, body)).body.id
     const methods = [{ kind: 'sms', address: '+61412345678' }]
     const contact_ids = [await create('contacts', { name: 'Ben', methods })]
@@ -190,7 +191,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await see(ben, 'This link has been used')
   })
 
-  test('is told the command to get in, until a name and logo make it a provider', async () => {
+  variant('is told the command to get in, until a name and logo make it a provider', async () => {
     const alone = await startTestApi({ webRoot: webDirectory })
     onTestFinished(() => alone.stop())
     const url = await alone.app.listen({ port: 0, host: '127.0.0.1' })

@@ -54,9 +54,10 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     const served = await startServe({
       DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
       MAILSCOUT_DNS: dns.address,
+      MAILSCOUT_BACKUP_KEEP: '0',
     })
     onTestFinished(async () => void (await served.stop()))
-    await served.signIn(await served.command('sign-in'))
+    await served.signIn()
     // Answers the first-run screen.
     await served.ask('PATCH', '/v1/settings', { monitored_networks: [] })
     const [{ id: customer_id }] = (await served.ask('GET', '/v1/customers')).body.data

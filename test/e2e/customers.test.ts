@@ -6,6 +6,7 @@ import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { variant } from '../support/variant.ts'
 
 let api: TestApi
 let browser: Browser
@@ -57,7 +58,7 @@ describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
     await api?.stop()
   })
 
-  test('filters customers and monitors by label, and edits labels', async () => {
+  variant('filters customers and monitors by label, and edits labels', async () => {
     const page = await open(api.operatorKey, '#/customers')
     await field(page, 'Label').fill('server=MX7')
     await page.getByRole('link', { name: 'Globex' }).waitFor({ state: 'detached' })

@@ -12,6 +12,7 @@ import { testSettings } from '../support/coordinator/settings.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
 import { addWarning, unpackResults } from '../support/samples/records.ts'
 import { failures, Scene } from '../support/samples/seeded-scene.ts'
+import { variant } from '../support/variant.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/dashboard.test.ts: ${noChromium}`)
 
@@ -85,7 +86,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(asked.filter((url) => /monitors(?!\/counts)/.test(url))).toHaveLength(1)
   })
 
-  it('retries a read that got no answer, as its message says', async () => {
+  variant('retries a read that got no answer, as its message says', async () => {
     await open()
     const audit = /\/v1\/audit-log/
     await page.route(audit, (route) => route.abort())
@@ -116,21 +117,24 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('DOWN K1QX since')
   })
 
-  it("opens an incident with its account, of which the customer's version is copied and printed alone", async () => {
-    const id = await scene.fail(own.roundTrip)
-    await open(`incidents/${id}`)
-    await see(/^E-mail for \S+ has been down for /)
-    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-    await page.getByText('For the customer').click()
-    await page.getByRole('button', { name: 'Copy the account' }).click()
-    await see('Copied')
-    const copied = String(await page.evaluate('navigator.clipboard.readText()'))
-    expect(copied).toMatch(/^Incident K1QX: .*\n\nE-mail for .*\n\nCause: .*\n\n.*Night shift/)
-    await page.emulateMedia({ media: 'print' })
-    const words = (text: string) => text.replaceAll(/\s+/g, ' ').trim()
-    expect(words(await page.locator('body').innerText())).toBe(words(copied))
-    await page.emulateMedia({ media: 'screen' })
-  })
+  variant(
+    "opens an incident with its account, of which the customer's version is copied and printed alone",
+    async () => {
+      const id = await scene.fail(own.roundTrip)
+      await open(`incidents/${id}`)
+      await see(/^E-mail for \S+ has been down for /)
+      await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+      await page.getByText('For the customer').click()
+      await page.getByRole('button', { name: 'Copy the account' }).click()
+      await see('Copied')
+      const copied = String(await page.evaluate('navigator.clipboard.readText()'))
+      expect(copied).toMatch(/^Incident K1QX: .*\n\nE-mail for .*\n\nCause: .*\n\n.*Night shift/)
+      await page.emulateMedia({ media: 'print' })
+      const words = (text: string) => text.replaceAll(/\s+/g, ' ').trim()
+      expect(words(await page.locator('body').innerText())).toBe(words(copied))
+      await page.emulateMedia({ media: 'screen' })
+    },
+  )
 
   it('leads an incident with its diagnosis, which arrives live', async () => {
     await open(`incidents/${await scene.fail(own.roundTrip, failures.lost)}`)
@@ -216,7 +220,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(offered.toSorted()).toEqual(responderSystems.toSorted())
   })
 
-  it('shows an outage in maintenance without alarm', async () => {
+  variant('shows an outage in maintenance without alarm', async () => {
     const { id, customer_id } = own.roundTrip
     const times = { starts_at: isoTime(Date.now()), ends_at: isoTime(Date.now() + hourMs) }
     await scene.send('POST', '/maintenance-windows', {
@@ -234,7 +238,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('now, until')
   })
 
-  it('describes a service check in its own terms, and links to the path of its domain', async () => {
+  variant('describes a service check in its own terms, and links to the path of its domain', async () => {
     await scene.fail(own.imap, failures.expired)
     await open(`monitors/${own.imap.id}`)
     await see('Response time')
@@ -279,7 +283,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await headline('Service levels')
   })
 
-  it('lists Customers as soon as a second one is added by API', async () => {
+  variant('lists Customers as soon as a second one is added by API', async () => {
     await open()
     const entry = page.getByRole('link', { name: 'Customers', exact: true })
     expect(await entry.count()).toBe(0)
@@ -288,7 +292,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await entry.waitFor()
   })
 
-  it('counts all monitors but loads only a few, and finds the others by search', async () => {
+  variant('counts all monitors but loads only a few, and finds the others by search', async () => {
     const size = { monitors: 1997, customers: 1, resultsPerLocation: 0, pastIncidents: 0 }
     await addCustomers(api.admin, size)
     await addMonitors(api.admin, size, Date.now())
@@ -312,7 +316,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(faults.splice(0)).toEqual([expect.stringMatching(/^404 /)])
   })
 
-  it('tests a gateway from the readiness list, and never says "Ready" under an incident', async () => {
+  variant('tests a gateway from the readiness list, and never says "Ready" under an incident', async () => {
     await open()
     await page.locator('.ready > summary').press('Enter')
     await page.locator('.ready-item > summary', { hasText: 'SMS gateways' }).press('Enter')
@@ -330,7 +334,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await gone(/^Ready/)
   })
 
-  it('fits any width, even with long names and while not live', async () => {
+  variant('fits any width, even with long names and while not live', async () => {
     const { roundTrip } = await scene.addCustomer('W'.repeat(90), `${'w'.repeat(60)}.example`)
     await scene.fail(roundTrip)
     await open()

@@ -9,6 +9,7 @@ import { checkEveryLook } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addWarning } from '../support/samples/records.ts'
 import { Scene } from '../support/samples/seeded-scene.ts'
+import { variant } from '../support/variant.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/help.test.ts: ${noChromium}`)
 
@@ -87,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     await link(manual.locator('#manual-matches'), 'If you cannot sign in').waitFor()
   })
 
-  test('is one click from a readiness item and from each page of the settings', async () => {
+  variant('is one click from a readiness item and from each page of the settings', async () => {
     const page = await open(`/#key=${api.operatorKey}`)
     await page.locator('.ready > summary').click()
     const item = page.locator('.ready-item').first()

@@ -25,9 +25,10 @@ test.skipIf(chromiumPath === undefined)('a workbook is mapped, previewed and imp
   const served = await startServe({
     DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
     MAILSCOUT_DNS: '127.0.0.1:1',
+    MAILSCOUT_BACKUP_KEEP: '0',
   })
   onTestFinished(async () => void (await served.stop()))
-  await served.signIn(await served.command('sign-in'))
+  await served.signIn()
   // Answers the first-run screen.
   await served.ask('PATCH', '/v1/settings', { monitored_networks: [] })
   const browser = await launchChromium(chromiumPath ?? '')

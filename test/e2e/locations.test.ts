@@ -10,6 +10,7 @@ import { type Json, startTestApi, type TestApi } from '../support/coordinator/ap
 import { builtProbe } from '../support/probe/archive.ts'
 import { addTests, countTests, healthOf, throughRelay } from '../support/samples/probe-day.ts'
 import { addAssignment, addProbe } from '../support/samples/records.ts'
+import { variant } from '../support/variant.ts'
 
 let api: TestApi
 let browser: Browser
@@ -126,53 +127,59 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
       await ann.press('Close')
     })
 
-    test('the search leads to a page that starts with the health, and pages the failing monitors', async () => {
-      await ann.press('Search /')
-      await ann.page.getByRole('combobox', { name: 'Search' }).fill('sydn')
-      await ann.page.keyboard.press('Enter')
-      await ann.see('550 5.3.0 mail system failure')
-      const headings = await ann.page.locator('main h2').allInnerTexts()
-      expect(headings.slice(0, 4)).toEqual([
-        'Faulty',
-        'Checks',
-        'Last 24 hours',
-        'Monitors that fail only from this probe',
-      ])
-      await ann.look('probe-faulty')
-      await ann.press('Show more')
-      await ann.see('IMAP mail1.example')
-      await api.admin`update probes set contradicted = 0`
-      await ann.see(/^Healthy$/)
-      expect(ann.faults).toEqual([])
-    })
+    variant(
+      'the search leads to a page that starts with the health, and pages the failing monitors',
+      async () => {
+        await ann.press('Search /')
+        await ann.page.getByRole('combobox', { name: 'Search' }).fill('sydn')
+        await ann.page.keyboard.press('Enter')
+        await ann.see('550 5.3.0 mail system failure')
+        const headings = await ann.page.locator('main h2').allInnerTexts()
+        expect(headings.slice(0, 4)).toEqual([
+          'Faulty',
+          'Checks',
+          'Last 24 hours',
+          'Monitors that fail only from this probe',
+        ])
+        await ann.look('probe-faulty')
+        await ann.press('Show more')
+        await ann.see('IMAP mail1.example')
+        await api.admin`update probes set contradicted = 0`
+        await ann.see(/^Healthy$/)
+        expect(ann.faults).toEqual([])
+      },
+    )
 
-    test('a lost probe offers Replace host in the list and atop its page, which gives the command', async () => {
-      await openOverview()
-      await entry().click()
-      await rowOf('Tokyo').waitFor()
-      expect(await ann.page.getByRole('button', { name: 'Replace host' }).count()).toBe(1)
-      await rowOf('Tokyo').getByRole('link').first().click()
-      await ann.page.getByRole('region', { name: 'Health' }).waitFor()
-      await ann.page.locator('.page-head').getByRole('button', { name: 'Replace host' }).waitFor()
-      expect(
-        (await ann.page.locator('main').innerText()).match(/^Offline$|is offline/gm)?.length,
-      ).toBeLessThan(3)
-      await ann.look('probe-lost')
-      await entry().click()
-      await rowOf('Tokyo').getByRole('button', { name: 'Replace host' }).click()
-      await ann.see('no responder needs an update')
-      await ann.look('replace-host')
-      await ann.press('Replace host now')
-      expect(await ann.copy('command')).toMatch(/install\.sh.* install /)
-      await ann.look('replace-host-command')
-      // One that is out of service is not reported as offline, and needs the button all the same.
-      await api.admin`update probes set last_seen_at = now() - interval '1 hour' where name = 'Oslo'`
-      await entry().click()
-      await rowOf('Oslo').getByRole('link').first().click()
-      await ann.press('Replace host', 'Replace host now')
-      await ann.copy('command')
-      await ann.see('Out of service until')
-      await ann.tab('Host and upgrade')
-    })
+    variant(
+      'a lost probe offers Replace host in the list and atop its page, which gives the command',
+      async () => {
+        await openOverview()
+        await entry().click()
+        await rowOf('Tokyo').waitFor()
+        expect(await ann.page.getByRole('button', { name: 'Replace host' }).count()).toBe(1)
+        await rowOf('Tokyo').getByRole('link').first().click()
+        await ann.page.getByRole('region', { name: 'Health' }).waitFor()
+        await ann.page.locator('.page-head').getByRole('button', { name: 'Replace host' }).waitFor()
+        expect(
+          (await ann.page.locator('main').innerText()).match(/^Offline$|is offline/gm)?.length,
+        ).toBeLessThan(3)
+        await ann.look('probe-lost')
+        await entry().click()
+        await rowOf('Tokyo').getByRole('button', { name: 'Replace host' }).click()
+        await ann.see('no responder needs an update')
+        await ann.look('replace-host')
+        await ann.press('Replace host now')
+        expect(await ann.copy('command')).toMatch(/install\.sh.* install /)
+        await ann.look('replace-host-command')
+        // One that is out of service is not reported as offline, and needs the button all the same.
+        await api.admin`update probes set last_seen_at = now() - interval '1 hour' where name = 'Oslo'`
+        await entry().click()
+        await rowOf('Oslo').getByRole('link').first().click()
+        await ann.press('Replace host', 'Replace host now')
+        await ann.copy('command')
+        await ann.see('Out of service until')
+        await ann.tab('Host and upgrade')
+      },
+    )
   })
 })

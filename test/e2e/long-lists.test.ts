@@ -6,6 +6,7 @@ import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
+import { variant } from '../support/variant.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/long-lists.test.ts: ${noChromium}`)
 
@@ -75,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
     await expect.poll(stored).toEqual([second?.id, monitor.id])
   })
 
-  it("shows a monitor's next maintenance, however many windows were added after it", async () => {
+  variant("shows a monitor's next maintenance, however many windows were added after it", async () => {
     await addWindow('Tonight', Date.now() + hourMs)
     for (let week = 1; week <= 21; week++) await addWindow(`Week ${week}`, Date.now() + week * 7 * dayMs)
     await page.goto(`/#/monitors/${monitor.id}`)

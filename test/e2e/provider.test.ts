@@ -1,7 +1,7 @@
 /** A provider with 60 customers, eight of them down. SCREENSHOTS names a folder for pictures. */
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
@@ -11,6 +11,8 @@ import { type Json, startTestApi, type TestApi } from '../support/coordinator/ap
 import { dmarcXml, sendersOf } from '../support/samples/aggregate-reports.ts'
 import { addHosted, type Seen, setChecks } from '../support/samples/provider.ts'
 import { addIncident, addProbe, addWarning } from '../support/samples/records.ts'
+import { firstInGate } from '../support/thorough.ts'
+import { variant } from '../support/variant.ts'
 
 let api: TestApi
 let browser: Browser
@@ -29,6 +31,7 @@ const problems: Record<string, Seen> = {
 
 async function open(hash: string, key = api.operatorKey): Promise<Page> {
   const page = await browser.newPage({ reducedMotion: 'reduce' })
+  onTestFinished(() => page.close())
   await page.request.post(`${base}/session`, { data: { key } })
   await page.goto(`${base}/${hash}`)
   await page.getByRole('heading', { level: 1 }).waitFor()
@@ -92,24 +95,27 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     await api?.stop()
   })
 
-  test.each(Object.entries(ways))('by %s, each task takes three actions from any page', async (_, find) => {
-    const page = await open('#/audit-log')
-    await find(page, 'customers', /^Page Customers/)
-    await rowsOf(page, 'Customers').last().waitFor()
-    const rows = await rowsOf(page, 'Customers').allInnerTexts()
-    expect(
-      rows.slice(0, 9).map((row) => /\bDown\b/.test(row) && down.find((name) => row.includes(name))),
-    ).toEqual([...down, false])
-    await find(page, 'oak-legal', /^Customer Oak Legal/)
-    await heading(page, 'Oak Legal')
-    await find(page, 'oak-legal', /^Domain oak-legal.example/)
-    await page.getByRole('link', { name: /SPF Works DKIM Problem DMARC Works/ }).waitFor()
-    const opened = page.context().waitForEvent('page')
-    await find(page, 'oak-legal', /^Report Monthly report, \w+ \d{4} Oak Legal/)
-    await see(await opened, 'Oak Legal')
-  })
+  test.each(firstInGate(1, Object.entries(ways)))(
+    'by %s, each task takes three actions from any page',
+    async (_, find) => {
+      const page = await open('#/audit-log')
+      await find(page, 'customers', /^Page Customers/)
+      await rowsOf(page, 'Customers').last().waitFor()
+      const rows = await rowsOf(page, 'Customers').allInnerTexts()
+      expect(
+        rows.slice(0, 9).map((row) => /\bDown\b/.test(row) && down.find((name) => row.includes(name))),
+      ).toEqual([...down, false])
+      await find(page, 'oak-legal', /^Customer Oak Legal/)
+      await heading(page, 'Oak Legal')
+      await find(page, 'oak-legal', /^Domain oak-legal.example/)
+      await page.getByRole('link', { name: /SPF Works DKIM Problem DMARC Works/ }).waitFor()
+      const opened = page.context().waitForEvent('page')
+      await find(page, 'oak-legal', /^Report Monthly report, \w+ \d{4} Oak Legal/)
+      await see(await opened, 'Oak Legal')
+    },
+  )
 
-  test('Enter waits for the matches, Ctrl-K works in a field, and a slash there is text', async () => {
+  variant('Enter waits for the matches, Ctrl-K works in a field, and a slash there is text', async () => {
     const page = await open('#/incidents')
     await page.getByLabel('Monitor or code').pressSequentially('a/b')
     await page.keyboard.press('Control+k')
@@ -156,7 +162,7 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     await look(page, 'domain-history')
   })
 
-  test('links by id or name lead to the page of the domain', async () => {
+  variant('links by id or name lead to the page of the domain', async () => {
     const { id } = customers.get('Oak Legal')
     const first = async (path: string) =>
       (await api.operator('GET', `/v1/${path}?customer_id=${id}`)).body.data[0].id
@@ -185,7 +191,7 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     )
   })
 
-  test('a request that fails is repeated, and what was shown and typed stays', async () => {
+  variant('a request that fails is repeated, and what was shown and typed stays', async () => {
     const page = await open('#/')
     let failures = 0
     await page.route('**/v1/customer-summaries*', (route) =>
@@ -200,7 +206,7 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     await see(page, 'To fix')
   })
 
-  test('one outage stays one during maintenance, on every page', async () => {
+  variant('one outage stays one during maintenance, on every page', async () => {
     const page = await open('#/incidents')
     await see(page, '16 monitors of 8 customers at mx7.hoster.example')
     expect(await rowsOf(page, 'Open').count()).toBe(1)

@@ -6,6 +6,7 @@ import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { Person } from '../support/browser/person.ts'
 import { type Host, startHost } from '../support/clocked/host.ts'
 import { beginWithRegions } from '../support/clocked/regions.ts'
+import { variant } from '../support/variant.ts'
 
 let host: Host
 let browser: Browser
@@ -75,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)('the quorum', () => {
     await ann.page.close()
   })
 
-  test('with one location, nothing is shown by location', async () => {
+  variant('with one location, nothing is shown by location', async () => {
     const { server, passUntil } = await beginWithRegions(host, {}, ['local'])
     server.isUp = false
     await passUntil('suspected')

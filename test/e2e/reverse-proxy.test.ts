@@ -8,6 +8,7 @@ import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addPerson, password } from '../support/coordinator/people.ts'
 import { basicLogin, hasNginx, startNginx } from '../support/servers/nginx.ts'
+import { firstInGate } from '../support/thorough.ts'
 
 let api: TestApi
 let browser: Browser
@@ -90,12 +91,14 @@ describe.skipIf(chromiumPath === undefined || !hasNginx)('behind a proxy with it
     },
   )
 
-  test.each([
-    'return 401',
-    'return 403',
-    'return 302 http://localhost:1/login',
-    'add_header Content-Type text/html; return 200 "<h1>Log in</h1>"',
-  ])('an expired login that answers with "%s" is named as the cause', async (answer) => {
+  test.each(
+    firstInGate(1, [
+      'return 401',
+      'return 403',
+      'return 302 http://localhost:1/login',
+      'add_header Content-Type text/html; return 200 "<h1>Log in</h1>"',
+    ]),
+  )('an expired login that answers with "%s" is named as the cause', async (answer) => {
     const gate = `location /v1/ { if ($cookie_expired) { ${answer}; } proxy_pass ${upstream}; }`
     const url = await startNginx(upstream, `default_type ""; ${gate}`)
     const page = await newPage()

@@ -6,6 +6,7 @@ import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { Person } from '../support/browser/person.ts'
 import { type Host, startHost } from '../support/clocked/host.ts'
 import { beginWithRegions } from '../support/clocked/regions.ts'
+import { variant } from '../support/variant.ts'
 
 let host: Host
 let browser: Browser
@@ -49,7 +50,7 @@ describe.skipIf(chromiumPath === undefined)("a monitor's speed", () => {
     await ann.page.close()
   })
 
-  test('Quick is not offered to a monitor whose own timings alert sooner', async () => {
+  variant('Quick is not offered to a monitor whose own timings alert sooner', async () => {
     const timing = { period_s: 60, open_period_s: 60, timeout_s: 30, slow_s: 20, retest_wait_s: 5 }
     const { ann, offer } = await openAlertsTab(timing)
     await ann.see('Time to alert')
@@ -59,7 +60,7 @@ describe.skipIf(chromiumPath === undefined)("a monitor's speed", () => {
 
   const quick = { preset: 'quick', set_fields: ['preset'] }
 
-  test('under Custom, the hints say what decides for Quick, and only a filled field is set', async () => {
+  variant('under Custom, the hints say what decides for Quick, and only a filled field is set', async () => {
     const { ann, monitor } = await openAlertsTab(quick, ['Frankfurt'])
     await ann.press('Change the speed')
     await ann.pick('Custom')

@@ -20,6 +20,7 @@ import { Person } from '../support/browser/person.ts'
 import { seeQuestion } from '../support/browser/wizard.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { addAssignment, addProbe, addResult } from '../support/samples/records.ts'
+import { variant } from '../support/variant.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
 const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredService => ({
@@ -113,7 +114,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.see('mailscout-responder-setup --address scout@acme.example')
   })
 
-  test('adds the reporter to the command, and leaves no unused ones behind', async () => {
+  variant('adds the reporter to the command, and leaves no unused ones behind', async () => {
     await openInstallation(api.operatorKey)
     const box = ann.field('Add the reporter, so that alerts say where mail is stuck')
     const owners = async () =>
@@ -133,57 +134,66 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await expect.poll(() => ann.copy('install')).not.toContain('--reporter')
   })
 
-  test('requests a test a minute while the responder is missing, and stops after half an hour', async () => {
-    const { page } = ann
-    await page.clock.install()
-    let requests = 0
-    // The API's own limit runs on the real clock.
-    await page.route('**/v1/monitors/*/test', (route) => {
-      requests += 1
-      return route.fulfill({ status: 202, json: { jobs: [] } })
-    })
-    await openInstallation()
-    const isRepeating = () => page.getByText('usually within a minute').isVisible()
-    const testedAfter = async (time: string) => {
-      const before = requests
-      await page.clock.fastForward(time)
-      await expect.poll(() => requests).toBeGreaterThan(before)
-    }
-    while (await isRepeating()) await testedAfter('01:00')
-    expect(requests).toBeGreaterThan(20)
-    expect(requests).toBeLessThanOrEqual(30)
-    await ann.press('Copy install')
-    await testedAfter('00:15')
-  })
+  variant(
+    'requests a test a minute while the responder is missing, and stops after half an hour',
+    async () => {
+      const { page } = ann
+      await page.clock.install()
+      let requests = 0
+      // The API's own limit runs on the real clock.
+      await page.route('**/v1/monitors/*/test', (route) => {
+        requests += 1
+        return route.fulfill({ status: 202, json: { jobs: [] } })
+      })
+      await openInstallation()
+      const isRepeating = () => page.getByText('usually within a minute').isVisible()
+      const testedAfter = async (time: string) => {
+        const before = requests
+        await page.clock.fastForward(time)
+        await expect.poll(() => requests).toBeGreaterThan(before)
+      }
+      while (await isRepeating()) await testedAfter('01:00')
+      expect(requests).toBeGreaterThan(20)
+      expect(requests).toBeLessThanOrEqual(30)
+      await ann.press('Copy install')
+      await testedAfter('00:15')
+    },
+  )
 
-  test('does not repeat tests at a server that blocks the probe, until the command is copied', async () => {
-    await ann.page.clock.install()
-    const roundTrip = await openInstallation()
-    await addResult(api.admin, roundTrip, probe, { outcome: 'blocked', startedMs: Date.now() })
-    const jobs = () => api.admin`select from jobs where monitor_id = ${roundTrip.id}`
-    const looked = ann.page.waitForResponse(/\/results\?limit=1$/)
-    await ann.page.clock.fastForward('01:00')
-    await looked
-    await ann.press('Copy install')
-    await ann.page.clock.fastForward('00:15')
-    await expect.poll(jobs).toHaveLength(1)
-  })
+  variant(
+    'does not repeat tests at a server that blocks the probe, until the command is copied',
+    async () => {
+      await ann.page.clock.install()
+      const roundTrip = await openInstallation()
+      await addResult(api.admin, roundTrip, probe, { outcome: 'blocked', startedMs: Date.now() })
+      const jobs = () => api.admin`select from jobs where monitor_id = ${roundTrip.id}`
+      const looked = ann.page.waitForResponse(/\/results\?limit=1$/)
+      await ann.page.clock.fastForward('01:00')
+      await looked
+      await ann.press('Copy install')
+      await ann.page.clock.fastForward('00:15')
+      await expect.poll(jobs).toHaveLength(1)
+    },
+  )
 
-  test('keeps the command on the page, and one request under way, while the coordinator fails', async () => {
-    await openInstallation()
-    const held: Route[] = []
-    await ann.page.clock.install()
-    await ann.page.route('**/progress', (route) => void held.push(route))
-    await expect.poll(() => held.length).toBeGreaterThan(0)
-    await ann.page.clock.runFor(9000)
-    expect(held).toHaveLength(1)
-    await held[0]?.fulfill({ status: 503, json: {} })
-    await ann.page.route('**/responder?*', (route) => route.fulfill({ status: 503, json: {} }))
-    await ann.choose('Mail server software', 'Postfix')
-    await ann.see('This may be out of date')
-    expect(await ann.copy('install')).toContain('install.sh')
-    expect(ann.faults.splice(0).join()).toContain('503')
-  })
+  variant(
+    'keeps the command on the page, and one request under way, while the coordinator fails',
+    async () => {
+      await openInstallation()
+      const held: Route[] = []
+      await ann.page.clock.install()
+      await ann.page.route('**/progress', (route) => void held.push(route))
+      await expect.poll(() => held.length).toBeGreaterThan(0)
+      await ann.page.clock.runFor(9000)
+      expect(held).toHaveLength(1)
+      await held[0]?.fulfill({ status: 503, json: {} })
+      await ann.page.route('**/responder?*', (route) => route.fulfill({ status: 503, json: {} }))
+      await ann.choose('Mail server software', 'Postfix')
+      await ann.see('This may be out of date')
+      expect(await ann.copy('install')).toContain('install.sh')
+      expect(ann.faults.splice(0).join()).toContain('503')
+    },
+  )
 
   test('recommends a forward at Google without asking, and asks for its mailbox', async () => {
     await open(api.operatorKey, 'acme.example', { services: atGoogle })
@@ -260,7 +270,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await isAt('The setup is complete')
   })
 
-  test('asks who watches Mailscout until the operator has declined', async () => {
+  variant('asks who watches Mailscout until the operator has declined', async () => {
     const target = { address: 'scout@acme.example' }
     const { body } = await acme.ask('POST', '/v1/monitors', { name: 'Mail', kind: 'roundtrip', target })
     const finish = `/#/monitors/${body.id}/finish?alert=skipped`
@@ -276,7 +286,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     expect((await api.operator('GET', '/v1/settings')).body.dead_host_alert_declined).toBe(true)
   })
 
-  test('proposes a test address that no monitor uses', async () => {
+  variant('proposes a test address that no monitor uses', async () => {
     await acme.ask('POST', '/v1/monitors', {
       name: 'Forward',
       kind: 'forward',
@@ -289,7 +299,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     expect(await ann.field('Test address').inputValue()).toBe('scout2@acme.example')
   })
 
-  test('asks for the address and password of a mailbox check at Google', async () => {
+  variant('asks for the address and password of a mailbox check at Google', async () => {
     await open(api.operatorKey, 'acme.example', { services: atGoogle })
     await ann.press('Next')
     await ann.field('Mailbox check').check()
@@ -330,7 +340,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     })
   })
 
-  test('takes a private CA for a server that is not trusted, after refusing other text', async () => {
+  variant('takes a private CA for a server that is not trusted, after refusing other text', async () => {
     const reason = 'The certificate of the server is self-signed.'
     const imap = server('imap', 'mail.acme.example', { state: 'untrusted', reason })
     await open(acme.key, 'acme.example', { services: [exim, imap] })
@@ -386,24 +396,32 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     expect(Object.keys(await create())).toEqual(['smtp'])
   })
 
-  test('a domain with only a fixed host reads "Not tested" for DNS, until one click watches it', async () => {
-    const target = { host: 'mx.hosting.example' }
-    const monitors = [{ name: 'MX', kind: 'smtp', target }]
-    await acme.ask('POST', '/v1/mail-systems', { name: 'acme.example', monitors })
-    await api.admin`update monitor_states set decision = 'up'`
-    await ann.page.goto(`/#key=${acme.key}`)
-    await ann.press('acme.example')
-    await ann.see('DNS Not tested')
-    await ann.look('fixed-host')
-    await ann.press('Watch the domain')
-    const asked = () => readDiscoveriesToSend(api.admin, probe.id)
-    const [{ id = '' } = {}] = await vi.waitUntil(() => asked().then((all) => all.length > 0 && all))
-    await saveDiscoveryResult(api.admin, probe.id, { id, private_addresses: [], notes: [], services: [exim] })
-    await ann.see('Mail servers of acme.example')
-    await ann.see('DNS No result')
-  })
+  variant(
+    'a domain with only a fixed host reads "Not tested" for DNS, until one click watches it',
+    async () => {
+      const target = { host: 'mx.hosting.example' }
+      const monitors = [{ name: 'MX', kind: 'smtp', target }]
+      await acme.ask('POST', '/v1/mail-systems', { name: 'acme.example', monitors })
+      await api.admin`update monitor_states set decision = 'up'`
+      await ann.page.goto(`/#key=${acme.key}`)
+      await ann.press('acme.example')
+      await ann.see('DNS Not tested')
+      await ann.look('fixed-host')
+      await ann.press('Watch the domain')
+      const asked = () => readDiscoveriesToSend(api.admin, probe.id)
+      const [{ id = '' } = {}] = await vi.waitUntil(() => asked().then((all) => all.length > 0 && all))
+      await saveDiscoveryResult(api.admin, probe.id, {
+        id,
+        private_addresses: [],
+        notes: [],
+        services: [exim],
+      })
+      await ann.see('Mail servers of acme.example')
+      await ann.see('DNS No result')
+    },
+  )
 
-  test('outgoing mail gets a budget that follows the service until it is changed', async () => {
+  variant('outgoing mail gets a budget that follows the service until it is changed', async () => {
     await open(acme.key, 'acme.example', { services: atGoogle })
     await ann.page.goto(`/#/monitors/new/address?kind=outgoing&customer=${acme.id}`)
     await ann.fill({ Name: 'Invoices', Sender: 'app@acme.example', Host: 'smtp.postmarkapp.com' })

@@ -10,7 +10,7 @@ import { Model } from './alerting/model.ts'
 import { play } from './alerting/play.ts'
 
 const firstSeed = Number(process.env.ALERTING_FIRST_SEED ?? 1)
-const seeds = Number(process.env.ALERTING_SEEDS ?? byLevel({ gate: 60, all: 120 }))
+const seeds = Number(process.env.ALERTING_SEEDS ?? byLevel({ gate: 30, all: 120 }))
 const rules = ['untold', 'unreported', 'untrue', 'hasty', 'excess'] as const
 const faults: Record<(typeof rules)[number], string[]> = {
   untold: [],

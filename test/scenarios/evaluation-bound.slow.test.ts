@@ -38,7 +38,7 @@ describe('the maximum time to alert', () => {
     // One second after a scheduled test, the next one is a whole gap away.
     const worst = detected(course, period_s + 1)
     expect(Math.abs(worst - (boundS - 1))).toBeLessThanOrEqual(2)
-    for (let startS = period_s; startS < 2 * period_s; startS += 97)
+    for (let startS = period_s; startS < 2 * period_s; startS += byLevel({ gate: 397, all: 97 }))
       expect(detected(course, startS)).toBeLessThanOrEqual(boundS + 2)
   })
 })
@@ -56,7 +56,7 @@ describe('an outage that begins while a single location is already failing', () 
   // Passes from before the outage must not count against it, whenever the confirmation round for the single
   // location began.
   test.each(['seed', 'fast', 'hedged'] as const)('is detected within the maximum time in mode %s', (mode) => {
-    for (let outageAt = 120 * 60; outageAt < 130 * 60; outageAt += 13) {
+    for (let outageAt = 120 * 60; outageAt < 130 * 60; outageAt += byLevel({ gate: 104, all: 13 })) {
       const story = alone(outageAt, { mode }).until(160 * 60)
       const { rules } = story
       expect(story.opened.map(({ kind }) => kind)).toEqual(['down'])

@@ -15,10 +15,11 @@ import { independentLocations } from '../../coordinator/core/evaluation/failure-
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
 import { inbox } from '../support/evaluation/steps.ts'
+import { byLevel } from '../support/thorough.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const s = 1000
-const runs = { numRuns: 1500 }
+const runs = { numRuns: byLevel({ gate: 500, all: 1500 }) }
 
 const rulesOf = fc
   .record({

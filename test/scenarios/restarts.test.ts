@@ -6,9 +6,11 @@ import { describe, expect, test } from 'vitest'
 import { deriveSettings } from '../../coordinator/core/monitors/settings/derive.ts'
 import type { Fate } from '../support/evaluation/setting.ts'
 import { Story } from '../support/evaluation/story.ts'
+import { byLevel } from '../support/thorough.ts'
 
 const level = { vantages: 5, quorum: 2, mode: 'hedged', period_min_s: 5 } as const
-const startsS = Array.from({ length: 20 }, (_, index) => 120 + 3 * index).concat(121, 179)
+const stepS = byLevel({ gate: 12, all: 3 })
+const startsS = Array.from({ length: 60 / stepS }, (_, index) => 120 + stepS * index).concat(121, 179)
 
 describe.each([[['eu']], [['eu', 'us', 'ap']]])('from %j', (regions) => {
   const rules = deriveSettings({}, { kind: 'imap', daily_budget: null, level, locations: regions.length })

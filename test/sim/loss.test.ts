@@ -6,7 +6,7 @@ import { byLevel } from '../support/thorough.ts'
 import { quickWorld, reportTimesMs, warningsPerDecade } from './loss-goals.ts'
 import type { Trouble } from './setting.ts'
 
-describe.each([1, 3])('from %i locations', (locations) => {
+describe.each(byLevel({ gate: [3], all: [1, 3] }))('from %i locations', (locations) => {
   test('50 % loss is reported within an hour, in 95 % of runs', () => {
     expect(reportTimesMs(locations, 0.5, hourMs, 400).length).toBeGreaterThanOrEqual(380)
   })
@@ -49,7 +49,7 @@ describe.each([1, 3])('from %i locations', (locations) => {
       (at) => often((minute) => ({ kind: 'inbox', probe: 'probe-0', loses: false, ...at(minute, 8) })),
     ],
   ])('%s is not loss', (_, troubles) => {
-    for (let seed = 0; seed < byLevel({ gate: 4, all: 15 }); seed++) {
+    for (let seed = 0; seed < byLevel({ gate: 2, all: 15 }); seed++) {
       const world = quickWorld(locations, seed)
       const { nowMs } = world.events
       const at: At = (from, minutes) => ({

@@ -4,6 +4,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import { byLevel } from '../support/thorough.ts'
 import { Random } from './random.ts'
 import type { MailFault, ProbeSetting, WorldSetting } from './setting.ts'
 import { World } from './world.ts'
@@ -54,7 +55,8 @@ function alertedAfterS(setting: WorldSetting, fault: MailFault, fromS: number): 
   return notification === undefined ? Number.POSITIVE_INFINITY : (notification.atMs - fromMs) / 1000
 }
 
-const moments = Array.from({ length: 30 }, (_, index) => 2400 + index * 40)
+const stepS = byLevel({ gate: 200, all: 40 })
+const moments = Array.from({ length: 1200 / stepS }, (_, index) => 2400 + index * stepS)
 const faults: MailFault[] = ['swallowed', 'refused']
 
 describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {

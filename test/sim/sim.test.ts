@@ -11,7 +11,7 @@ import { addRun, emptyTotals, isError, type Totals } from './totals.ts'
 
 const years = 1 / 6
 const batches = byLevel({ gate: [1, 2], all: [1, 2, 3, 4, 5, 6, 7, 8] })
-const seedsPerBatch = 30
+const seedsPerBatch = byLevel({ gate: 12, all: 30 })
 
 /** Runs the seeds of one batch and returns the violations, each with its replay command. */
 function play(batch: number, outages: boolean): { totals: Totals; faults: string[] } {
@@ -82,7 +82,7 @@ describe.each([
 ])('fleets with %s', (_, fleet) => {
   test('report outages in time, and nothing else', () => {
     const totals = emptyTotals(0n, 'test')
-    for (let seed = 0n; seed < 16n; seed++) {
+    for (let seed = 0n; seed < byLevel({ gate: 6n, all: 16n }); seed++) {
       const weather = { outages: true, away: true, quick: seed % 2n === 0n, ...fleet }
       const report = simulate({ seed, years, weather })
       addRun(totals, report)

@@ -344,7 +344,7 @@ const steps: Steps = {
       ['Editor', `${common}; Monthly reports; Settings: Users, API keys, Audit log, Your account`, 1],
       ['Viewer', `${common}; Monthly reports; Settings`, 0],
     ] as const
-    for (const [role, pages, adds] of byLevel({ gate: roles.slice(0, 2), all: [...roles] })) {
+    for (const [role, pages, adds] of byLevel({ gate: roles.slice(1, 2), all: [...roles] })) {
       const other = await another()
       await other.page.goto('/')
       await signIn(other, await addKey(ann, role, role))

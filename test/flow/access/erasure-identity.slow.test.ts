@@ -275,7 +275,7 @@ async function randomHistory(random: Random, seed: number) {
   return { customers, chosen, contact: pick(chosen.contacts) }
 }
 
-const seeds = Array.from({ length: byLevel({ gate: 2, all: 12 }) }, (_, index) => index + 1)
+const seeds = Array.from({ length: byLevel({ gate: 1, all: 12 }) }, (_, index) => index + 1)
 
 test.for(seeds)(
   'erasing a contact and then its customer changes nothing of others (seed %i)',

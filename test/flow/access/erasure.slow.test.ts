@@ -15,6 +15,8 @@ import { codeIn, type Phones } from '../../support/notifications/phones.ts'
 import { dmarcXml } from '../../support/samples/aggregate-reports.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 let phones: Phones
 let team: Erasing['team']
@@ -131,26 +133,29 @@ test('a contact is erased with its earlier names and numbers', async () => {
   expect(await statusesOf(one)).toEqual(statuses)
 })
 
-test.for(['Al', 'mail', 'down'])('erasing "%s" leaves its namesake and all other words', async (name) => {
-  const phone = `+6149157149${name.charCodeAt(0) % 10}`
-  const other = await addCustomer(`other${name}`.toLowerCase(), 'Other', name, phone)
-  const one = await addCustomer(`own${name}`.toLowerCase(), 'Own', name, phone)
-  await deleteContact(one)
-  const events = async () => JSON.stringify(await must('GET', `incidents/${one.incidentId}/events`))
-  const ofOther = async () =>
-    (await search(RegExp(`"customer_id": "${other.customer_id}`))).filter(isHistory).sort()
-  const isHistory = (line: string) => /^(pages|incident|audit|drills|sms_tests|contact)/.test(line)
-  await erasing.settle()
-  const [before, others] = [await events(), await ofOther()]
-  await erase(one.contactId)
-  expect(await ofOther()).toEqual(others)
-  expect(await events()).toBe(
-    before
-      .replaceAll(new RegExp(`("(?:by|to|name)":\\[?)"${name}"`, 'g'), '$1"[erased]"')
-      .replaceAll(phone, '[erased]'),
-  )
-  expect(await must('GET', `incidents/${one.incidentId}`)).toMatchObject({ acknowledged_by: '[erased]' })
-})
+test.for(firstInGate(1, ['Al', 'mail', 'down']))(
+  'erasing "%s" leaves its namesake and all other words',
+  async (name) => {
+    const phone = `+6149157149${name.charCodeAt(0) % 10}`
+    const other = await addCustomer(`other${name}`.toLowerCase(), 'Other', name, phone)
+    const one = await addCustomer(`own${name}`.toLowerCase(), 'Own', name, phone)
+    await deleteContact(one)
+    const events = async () => JSON.stringify(await must('GET', `incidents/${one.incidentId}/events`))
+    const ofOther = async () =>
+      (await search(RegExp(`"customer_id": "${other.customer_id}`))).filter(isHistory).sort()
+    const isHistory = (line: string) => /^(pages|incident|audit|drills|sms_tests|contact)/.test(line)
+    await erasing.settle()
+    const [before, others] = [await events(), await ofOther()]
+    await erase(one.contactId)
+    expect(await ofOther()).toEqual(others)
+    expect(await events()).toBe(
+      before
+        .replaceAll(new RegExp(`("(?:by|to|name)":\\[?)"${name}"`, 'g'), '$1"[erased]"')
+        .replaceAll(phone, '[erased]'),
+    )
+    expect(await must('GET', `incidents/${one.incidentId}`)).toMatchObject({ acknowledged_by: '[erased]' })
+  },
+)
 
 test('a message to the team about several customers loses the erased one', async () => {
   const monitors = [await team.watch('kept'), await team.watch('vexingham'), await team.watch('third')]
@@ -187,7 +192,7 @@ test("a contact of the operator's team is erased from every customer's history",
   expect(await search(/thaddeus|plimsoll|491572549/i)).toEqual([])
 })
 
-test('an erasure goes in batches, and continues after a restore', async () => {
+variant('an erasure goes in batches, and continues after a restore', async () => {
   const { admin, context } = phones.api
   const { id } = await phones.api.customer('Halfway House')
   await admin`

@@ -3,6 +3,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { beginSmall } from '../../support/clocked/causes.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import type { Ending } from '../../support/clocked/probes.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -38,10 +40,12 @@ async function begin() {
   }
 }
 
-test.each([
-  ['a fault', 'MAILSCOUT FAULT'],
-  ['an UNCONFIRMED without failures', 'UNCONFIRMED'],
-])('after acknowledging %s, a dead server is alerted at the usual time', async (_, keyword) => {
+test.each(
+  firstInGate(1, [
+    ['a fault', 'MAILSCOUT FAULT'],
+    ['an UNCONFIRMED without failures', 'UNCONFIRMED'],
+  ]),
+)('after acknowledging %s, a dead server is alerted at the usual time', async (_, keyword) => {
   const { story, texts, alerts, endAllWith, acknowledge, ...causes } = await begin()
   if (keyword === 'UNCONFIRMED') endAllWith(notRun)
   else causes.begin('zone')
@@ -52,7 +56,7 @@ test.each([
   expect(await alerts(16)).toContain('acme MAYBE DOWN')
 })
 
-test('nor does a fault cover a server that has died before the acknowledgement', async () => {
+variant('nor does a fault cover a server that has died before the acknowledgement', async () => {
   const { story, texts, alerts, sides, shared, ...causes } = await beginSmall(host)
   for (const { id } of await story.admin`select id from monitors where name !~ '2$' and deleted_at is null`)
     await story.ask('DELETE', `monitors/${id}`)
@@ -79,7 +83,7 @@ test('the operator can acknowledge the outage that followed, and that postpones 
   expect(await alerts(15)).toEqual([])
 })
 
-test('an acknowledged UNCONFIRMED that is confirmed still shows that, and ends with UP', async () => {
+variant('an acknowledged UNCONFIRMED that is confirmed still shows that, and ends with UP', async () => {
   const { story, texts, endAllWith, acknowledge, page, account } = await begin()
   const server = story.serverOf('acme2.example')
   endAllWith(unreachable)

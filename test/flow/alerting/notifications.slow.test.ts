@@ -20,6 +20,7 @@ import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { variant } from '../../support/variant.ts'
 
 let own: TestDatabase
 beforeAll(async () => {
@@ -231,33 +232,39 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted', attempts: 2 }])
   })
 
-  test('is retried every minute if all gateways reject, so it succeeds once an account is topped up', async () => {
-    const { monitor, sending } = await down()
-    const refusing = [gateway('first', 'GATEWAY_REFUSED'), gateway('second', 'GATEWAY_REFUSED')]
-    for (let minute = 0; minute < 180; minute++) {
-      expect(await send(sending(...refusing))).toBe(1)
-      await monitor.passTime(60)
-    }
-    const toppedUp = gateway('first', 'accepts')
-    await send(sending(toppedUp))
-    expect(toppedUp.sent).toEqual([expect.not.stringContaining('(repeat)')])
-    expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
-  })
+  variant(
+    'is retried every minute if all gateways reject, so it succeeds once an account is topped up',
+    async () => {
+      const { monitor, sending } = await down()
+      const refusing = [gateway('first', 'GATEWAY_REFUSED'), gateway('second', 'GATEWAY_REFUSED')]
+      for (let minute = 0; minute < 180; minute++) {
+        expect(await send(sending(...refusing))).toBe(1)
+        await monitor.passTime(60)
+      }
+      const toppedUp = gateway('first', 'accepts')
+      await send(sending(toppedUp))
+      expect(toppedUp.sent).toEqual([expect.not.stringContaining('(repeat)')])
+      expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
+    },
+  )
 
-  test('a recovery notification that all gateways reject is logged as failed after about two hours, then queued again', async () => {
-    const { monitor, sending, recovery } = await recovered()
-    const strict = gateway('strict', 'GATEWAY_REFUSED')
-    for (let minute = 0; minute < 130; minute++) {
-      expect(await recovery()).toMatchObject({ state: 'pending' })
-      await send(sending(strict))
-      await monitor.passTime(60)
-    }
-    expect(await recovery()).toMatchObject({ state: 'failed', attempts: 130 })
-    expect(await monitor.events()).toContain('page_failed')
-    const sound = gateway('sound', 'accepts')
-    await send(sending(sound))
-    expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
-  })
+  variant(
+    'a recovery notification that all gateways reject is logged as failed after about two hours, then queued again',
+    async () => {
+      const { monitor, sending, recovery } = await recovered()
+      const strict = gateway('strict', 'GATEWAY_REFUSED')
+      for (let minute = 0; minute < 130; minute++) {
+        expect(await recovery()).toMatchObject({ state: 'pending' })
+        await send(sending(strict))
+        await monitor.passTime(60)
+      }
+      expect(await recovery()).toMatchObject({ state: 'failed', attempts: 130 })
+      expect(await monitor.events()).toContain('page_failed')
+      const sound = gateway('sound', 'accepts')
+      await send(sending(sound))
+      expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
+    },
+  )
 
   test('after an unknown outcome, the alert is resent through another gateway, marked as a repeat', async () => {
     const { monitor, sending } = await down()

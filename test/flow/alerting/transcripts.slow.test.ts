@@ -13,6 +13,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { ensureServiceLevels } from '../../../coordinator/api/access/presets.ts'
 import { playAlertTranscript } from '../../support/alerting/transcript.ts'
 import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
+import { firstInGate } from '../../support/thorough.ts'
 import { parseTranscripts } from '../../support/transcript.ts'
 import { transcriptsIn } from '../../support/transcript-files.ts'
 
@@ -36,16 +37,18 @@ const messagesIn = (lines: readonly string[]) =>
       : (/^\S+ [^:]+: [A-Z]{2,}( [A-Z]{2,})*/.exec(line)?.[0] ?? []),
   )
 
-describe.each([
-  'escalation',
-  'changes',
-  'maintenance',
-  'on-call',
-  'groups',
-  'order',
-  'flapping',
-  'undelivered',
-])('the team is alerted like a customer: %s', (name) => {
+describe.each(
+  firstInGate(1, [
+    'escalation',
+    'changes',
+    'maintenance',
+    'on-call',
+    'groups',
+    'order',
+    'flapping',
+    'undelivered',
+  ]),
+)('the team is alerted like a customer: %s', (name) => {
   const transcripts = parseTranscripts(
     name,
     readFileSync(join(import.meta.dirname, `testdata/${name}.txt`), 'utf8'),

@@ -1,4 +1,5 @@
 /** The OpenAPI document as an integrator's tools see it: a linter, a generator and a compiler. */
+
 import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -7,6 +8,7 @@ import { Value } from 'typebox/value'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { dereference, operationsOf } from '../../support/coordinator/openapi.ts'
+import { variant } from '../../support/variant.ts'
 
 const packages = join(import.meta.dirname, '../../../node_modules')
 
@@ -158,7 +160,7 @@ export const causeOf = (event: Event): string =>
   (event.type === 'incident.opened' ? event.data.incident.cause : '')
 `
 
-test('openapi-typescript generates types that compile, and that a client can use', async () => {
+variant('openapi-typescript generates types that compile, and that a client can use', async () => {
   await run('openapi-typescript', 'openapi.json', '--output', 'api.d.ts')
   await writeFile(join(folder, 'client.mts'), program)
   expect(await run('tsc', '--noEmit', '--strict', '--module', 'nodenext', 'client.mts')).toBe('')

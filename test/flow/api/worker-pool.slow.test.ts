@@ -11,6 +11,7 @@ import { type Json, startTestApi, type TestApi, testSetup } from '../../support/
 import { type Oddity, oddTask, timeoutMs } from '../../support/coordinator/odd-tasks.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase } from '../../support/database/database.ts'
+import { variant } from '../../support/variant.ts'
 
 let api: TestApi
 let usual: ReturnType<typeof startWorkerPools> | undefined
@@ -114,7 +115,7 @@ test('an entirely invalid configuration is parsed in a worker, only as far as th
   )
 })
 
-test('a status page with 50 monitors and 96 windows back to back is served', async () => {
+variant('a status page with 50 monitors and 96 windows back to back is served', async () => {
   const { ask } = await api.customer('Chained')
   const monitors = []
   for (let index = 0; index < 50; index++) {

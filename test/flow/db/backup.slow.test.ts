@@ -27,6 +27,7 @@ import { adoptRestores, listUndismissedRestores } from '../../../coordinator/sto
 import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { variant } from '../../support/variant.ts'
 
 const directory = temporaryDirectory()
 const at = (name: string) => join(directory.path, name)
@@ -107,7 +108,7 @@ test('every row and key is restored, with assignments newer than any that a prob
   expect(statSync(file).mode & 0o777).toBe(0o600)
 })
 
-test('an unused installation is replaced once it has stopped, and its old keys are kept', async () => {
+variant('an unused installation is replaced once it has stopped, and its old keys are kept', async () => {
   const target = await made(freshDatabase)
   rootOf('started')
   await saveHeartbeat(target.admin, uuidOf(2))
@@ -184,34 +185,40 @@ test('an encrypted backup reveals nothing, and needs its passphrase and its last
   ])
 })
 
-test('a restore shows progress and warnings, and ignores a passphrase for an unencrypted file', async () => {
-  const said: string[] = []
-  const say = (text: string) => void said.push(text)
-  await restore(
-    { ...site('shown', await made(emptyDatabase), 'a passphrase not needed'), write: say, progress: say },
-    file,
-  )
-  expect(said[0]).toMatch(/^Restoring audit_log: 2,000 rows so far/)
-  expect(said.slice(-3)).toEqual([
-    '',
-    expect.stringContaining('Restored'),
-    expect.stringMatching(/revoked.*work again/),
-  ])
-})
+variant(
+  'a restore shows progress and warnings, and ignores a passphrase for an unencrypted file',
+  async () => {
+    const said: string[] = []
+    const say = (text: string) => void said.push(text)
+    await restore(
+      { ...site('shown', await made(emptyDatabase), 'a passphrase not needed'), write: say, progress: say },
+      file,
+    )
+    expect(said[0]).toMatch(/^Restoring audit_log: 2,000 rows so far/)
+    expect(said.slice(-3)).toEqual([
+      '',
+      expect.stringContaining('Restored'),
+      expect.stringMatching(/revoked.*work again/),
+    ])
+  },
+)
 
-test('a second restore is announced too, and says that its backup was of a running coordinator', async () => {
-  const first = await made(emptyDatabase)
-  const second = await made(emptyDatabase)
-  await restore(site('first', first), file)
-  await saveHeartbeat(first.admin, uuidOf(2))
-  await backUp(site('first', first), at('running'))
-  await restore(site('second', second), at('running'))
-  await adoptRestores(second.admin)
-  expect(await listUndismissedRestores(second.admin)).toMatchObject([
-    { was_running: true, backup_at: Date.parse((await readBackup(at('running'), null)).made_at) },
-    { was_running: false },
-  ])
-})
+variant(
+  'a second restore is announced too, and says that its backup was of a running coordinator',
+  async () => {
+    const first = await made(emptyDatabase)
+    const second = await made(emptyDatabase)
+    await restore(site('first', first), file)
+    await saveHeartbeat(first.admin, uuidOf(2))
+    await backUp(site('first', first), at('running'))
+    await restore(site('second', second), at('running'))
+    await adoptRestores(second.admin)
+    expect(await listUndismissedRestores(second.admin)).toMatchObject([
+      { was_running: true, backup_at: Date.parse((await readBackup(at('running'), null)).made_at) },
+      { was_running: false },
+    ])
+  },
+)
 
 test('a missing file is named in the error', async () => {
   await expect(restore(site('none', source), at('absent'))).rejects.toThrow(
@@ -219,7 +226,7 @@ test('a missing file is named in the error', async () => {
   )
 })
 
-test('after a move, nothing starts on the old embedded database, or on a new one', async () => {
+variant('after a move, nothing starts on the old embedded database, or on a new one', async () => {
   const target = await made(emptyDatabase)
   const moving = site('moving', target)
   const withoutUrl = { ...moving, config: { ...moving.config, databaseUrl: null } }

@@ -18,6 +18,7 @@ import { emptyDatabase } from '../../support/database/database.ts'
 import { DatabaseRelay } from '../../support/database/relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { patienceMs } from '../../support/patience.ts'
+import { variant } from '../../support/variant.ts'
 
 /** An installation of a release with only the first migration. */
 async function installation(settings: Record<string, string> = {}, { isUsed = true } = {}) {
@@ -79,7 +80,7 @@ test('one of several coordinators makes it, encrypted, with the old schema and t
   expect(tables).toContain('probes')
 })
 
-test('no retry replaces it, and another is made only if the previous release has run since', async () => {
+variant('no retry replaces it, and another is made only if the previous release has run since', async () => {
   const { admin, start, release, files, pathOf } = await installation()
   const fail = () => expect(start()).rejects.toMatchObject({ code: 'MIGRATION_FAILED' })
   release(2, 'select 1 / 0')
@@ -101,7 +102,7 @@ test('no retry replaces it, and another is made only if the previous release has
   expect([files(), readFileSync(pathOf(first))]).toEqual([both, content])
 })
 
-test('only those of the last three upgrades are kept, and those of other installations', async () => {
+variant('only those of the last three upgrades are kept, and those of other installations', async () => {
   const { start, release, files, pathOf } = await installation()
   mkdirSync(pathOf())
   for (const name of ['before-upgrade-0000-other.backup', 'before-upgrade-0001-x.backup.7.unfinished'])

@@ -15,6 +15,7 @@ import { loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { everyRow } from '../../support/database/database.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { variant } from '../../support/variant.ts'
 
 const directory = temporaryDirectory()
 afterAll(() => directory.remove())
@@ -85,7 +86,7 @@ describe.skipIf(!existsSync('/usr/lib/postgresql/15/bin/initdb'))('another Postg
     expect(await contents()).toEqual(before)
   })
 
-  test('without the old programs, only a whole backup replaces the data', async () => {
+  variant('without the old programs, only a whole backup replaces the data', async () => {
     const whole = join(dataDir, 'whole')
     const cut = join(dataDir, 'cut')
     await backUp(options, whole)

@@ -9,6 +9,7 @@ import { type TestContext, test } from 'vitest'
 import { freePort } from '../../../demo/free-port.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { DatabaseRelay } from '../../support/database/relay.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 /** Starts a coordinator on its own database, which disappears when this statement is first sent. */
 async function start(
@@ -53,7 +54,7 @@ async function untilReady(child: ChildProcess, last = 'coordinator ready'): Prom
 }
 
 // Concurrent, because each test spends most of its time waiting.
-test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "judge"'])(
+test.concurrent.for(firstInGate(1, ['insert into coordinators', 'pg_catalog.pg_type', 'listen "judge"']))(
   'the coordinator waits for a database that disappears at »%s«, and then starts',
   async (statement, context) => {
     const { expect } = context

@@ -17,6 +17,7 @@ import {
 } from '../../../coordinator/store/embedded/embedded.ts'
 import { isAlive } from '../../../coordinator/store/embedded/processes.ts'
 import { adminSession } from '../../support/database/address.ts'
+import { isThorough } from '../../support/thorough.ts'
 
 const isRoot = process.getuid?.() === 0
 const program = join(import.meta.dirname, '../../support/database/embedded-child.ts')
@@ -222,15 +223,16 @@ describe.concurrent('the embedded database', () => {
     expect(exits).toEqual(['SIGKILL'])
   })
 
-  test('an interrupted first start is redone from scratch', async ({
-    home: { dataDir, forgetMadeBefore, start },
-  }) => {
-    await forgetMadeBefore()
-    await mkdir(join(dataDir, 'postgres', 'data.unfinished', 'base'), { recursive: true })
-    const { connection } = await start()
-    expect(await run(connection, 'select 1 as one')).toEqual([{ one: 1 }])
-    expect(await readdir(join(dataDir, 'postgres'))).not.toContain('data.unfinished')
-  })
+  if (isThorough)
+    test('an interrupted first start is redone from scratch', async ({
+      home: { dataDir, forgetMadeBefore, start },
+    }) => {
+      await forgetMadeBefore()
+      await mkdir(join(dataDir, 'postgres', 'data.unfinished', 'base'), { recursive: true })
+      const { connection } = await start()
+      expect(await run(connection, 'select 1 as one')).toEqual([{ one: 1 }])
+      expect(await readdir(join(dataDir, 'postgres'))).not.toContain('data.unfinished')
+    })
 
   test.skipIf(!hasContainers)('is created under a user id that has no name', async ({ home }) => {
     await home.forgetMadeBefore()
@@ -279,15 +281,16 @@ describe.concurrent('the embedded database', () => {
     })
   })
 
-  test('a path too long for a socket gets its socket elsewhere, which is removed at the end', async ({
-    home: { dataDir, start },
-  }) => {
-    const embedded = await start({ dataDir: join(dataDir, 'x'.repeat(100)) })
-    expect(Buffer.byteLength(embedded.connection.host)).toBeLessThan(60)
-    expect(await run(embedded.connection, 'select 1 as one')).toEqual([{ one: 1 }])
-    await embedded.stop()
-    await expect(access(embedded.connection.host)).rejects.toThrow()
-  })
+  if (isThorough)
+    test('a path too long for a socket gets its socket elsewhere, which is removed at the end', async ({
+      home: { dataDir, start },
+    }) => {
+      const embedded = await start({ dataDir: join(dataDir, 'x'.repeat(100)) })
+      expect(Buffer.byteLength(embedded.connection.host)).toBeLessThan(60)
+      expect(await run(embedded.connection, 'select 1 as one')).toEqual([{ one: 1 }])
+      await embedded.stop()
+      await expect(access(embedded.connection.host)).rejects.toThrow()
+    })
 
   test.runIf(isRoot)(
     'if the server cannot access the folder, the data goes elsewhere and the location is reported',

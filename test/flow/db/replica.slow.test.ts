@@ -23,6 +23,7 @@ import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { addProbe, addResult, type RecordedMonitor } from '../../support/samples/records.ts'
+import { variant } from '../../support/variant.ts'
 
 const primary = new TcpPostgres()
 let standby: TcpPostgres
@@ -138,38 +139,39 @@ test('a request survives a standby that hangs or stops', async () => {
   await problem().toContain('cannot be read')
 })
 
-test('coordinator, doctor and backup accept a URL that lists the standby first', async ({
-  onTestFinished,
-}) => {
-  await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
-  const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
-  const env = {
-    PATH: process.env.PATH,
-    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
-    HOST: '127.0.0.1',
-    PORT: String(await freePort()),
-    DATA_DIR: join(primary.directory, 'coordinator'),
-    DATABASE_URL: url,
-    DATABASE_READ_URL: url,
-    MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32),
-  }
-  // The sample's probes are enrolled, so the first start would create no root key.
-  loadCoordinatorKeys(env.DATA_DIR, runtime)
-  const program = join(import.meta.dirname, '../../../bin/cli.ts')
-  const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })
-  const exited = once(coordinator, 'exit')
-  onTestFinished(async () => void (coordinator.kill() && (await exited)))
-  const run = (...text: string[]) => promisify(execFile)(process.execPath, [program, ...text], { env })
+variant(
+  'coordinator, doctor and backup accept a URL that lists the standby first',
+  async ({ onTestFinished }) => {
+    await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
+    const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
+    const env = {
+      PATH: process.env.PATH,
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+      HOST: '127.0.0.1',
+      PORT: String(await freePort()),
+      DATA_DIR: join(primary.directory, 'coordinator'),
+      DATABASE_URL: url,
+      DATABASE_READ_URL: url,
+      MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32),
+    }
+    // The sample's probes are enrolled, so the first start would create no root key.
+    loadCoordinatorKeys(env.DATA_DIR, runtime)
+    const program = join(import.meta.dirname, '../../../bin/cli.ts')
+    const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })
+    const exited = once(coordinator, 'exit')
+    onTestFinished(async () => void (coordinator.kill() && (await exited)))
+    const run = (...text: string[]) => promisify(execFile)(process.execPath, [program, ...text], { env })
 
-  // The doctor's exit status is non-zero because this installation has no probes.
-  const doctor = async (): Promise<string> =>
-    (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
-  await expect
-    .poll(doctor, { timeout: 2 * patienceMs, interval: 1000 })
-    .toContain('Charts and reports are read from it.')
-  const { stdout } = await run('backup', join(primary.directory, 'backup'))
-  expect(stdout).toContain('contains the database and the keys')
-})
+    // The doctor's exit status is non-zero because this installation has no probes.
+    const doctor = async (): Promise<string> =>
+      (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
+    await expect
+      .poll(doctor, { timeout: 2 * patienceMs, interval: 1000 })
+      .toContain('Charts and reports are read from it.')
+    const { stdout } = await run('backup', join(primary.directory, 'backup'))
+    expect(stdout).toContain('contains the database and the keys')
+  },
+)
 
 test('the setting prefers a standby among several hosts, and needs DATABASE_URL', () => {
   const DATABASE_READ_URL = 'postgres://scout@db1,db2/mailscout'

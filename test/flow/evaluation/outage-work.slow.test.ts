@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest'
 import { countOutage } from '../../support/samples/counted-outage.ts'
+import { variant } from '../../support/variant.ts'
 import type { Work } from '../../tools/bench/work-counts.ts'
 
 const size = { monitors: 200, customers: 8 }
@@ -31,7 +32,7 @@ test('rejected mail is confirmed and alerted with little work', async () => {
   expect(above(work, limits)).toEqual([])
 })
 
-test('so is lost mail, and an old installation does no more for it than a new one', async () => {
+variant('so is lost mail, and an old installation does no more for it than a new one', async () => {
   const young = await countOutage({ ...size, outcome: 'timeout', isOld: false })
   const old = await countOutage({ ...size, outcome: 'timeout', isOld: true })
   expect([young.alerted, old.alerted]).toEqual([size.monitors, size.monitors])
@@ -39,7 +40,7 @@ test('so is lost mail, and an old installation does no more for it than a new on
   expect(above(old.work, young.work, 1.15)).toEqual([])
 })
 
-test('a backlog, whose results count as delayed, does not search the old weeks either', async () => {
+variant('a backlog, whose results count as delayed, does not search the old weeks either', async () => {
   const { work, alerted } = await countOutage({ ...size, outcome: 'refused', isOld: true, isBehind: true })
   expect(alerted).toBe(size.monitors)
   expect(above(work, limits)).toEqual([])

@@ -14,6 +14,8 @@ import { makeCertificate } from '../../support/servers/certificate.ts'
 import { whyNoDovecot } from '../../support/servers/dovecot.ts'
 import { mailProvider } from '../../support/servers/mail-provider.ts'
 import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
 const path = '/v1/settings/mail-account'
@@ -40,7 +42,7 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
       ?.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('probe-program'))
 
   async function start(environment = {}) {
-    served = await startServe({ DATA_DIR: dataDir, ...environment })
+    served = await startServe({ DATA_DIR: dataDir, MAILSCOUT_BACKUP_KEEP: '0', ...environment })
     await served.signIn(await served.command('sign-in'))
   }
 
@@ -72,7 +74,7 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     folder.remove()
   })
 
-  test('it can be saved while the probe restarts for other networks', async () => {
+  variant('it can be saved while the probe restarts for other networks', async () => {
     await served.ask('PATCH', '/v1/settings', { monitored_networks: ['10.0.0.0/8'] })
     expect(await put(provider.account('first@provider.example'))).toMatchObject({ ok: true })
     expect(await get(`${ofProbe}/mail`)).toMatchObject(inUse('first@provider.example'))
@@ -128,21 +130,23 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     expect(endpoint.asked.map(({ refresh_token }) => refresh_token)).toEqual(['entered'])
   })
 
-  test.each([
-    [
-      'an upgrade from a release that gave it to the probe in variables',
-      () => {
-        using database = new DatabaseSync(join(probeDir, 'probe.sqlite'))
-        database.exec('DELETE FROM mail_setting; DELETE FROM order_manifest')
-      },
-      null,
-    ],
-    [
-      "the loss of the probe's folder",
-      () => rmSync(probeDir, { recursive: true }),
-      [expect.stringContaining('enrolls again')],
-    ],
-  ])(
+  test.each(
+    firstInGate(1, [
+      [
+        'an upgrade from a release that gave it to the probe in variables',
+        () => {
+          using database = new DatabaseSync(join(probeDir, 'probe.sqlite'))
+          database.exec('DELETE FROM mail_setting; DELETE FROM order_manifest')
+        },
+        null,
+      ],
+      [
+        "the loss of the probe's folder",
+        () => rmSync(probeDir, { recursive: true }),
+        [expect.stringContaining('enrolls again')],
+      ],
+    ]),
+  )(
     'it works after %s, without another address, and warns only of a loss',
     async (_, meanwhile, warnings) => {
       const changes = await addressChanges()
@@ -155,7 +159,7 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     },
   )
 
-  test('variables win and lock it, and it applies again without them', async () => {
+  variant('variables win and lock it, and it applies again without them', async () => {
     await served.stop()
     await start({ MAILSCOUT_RETURN_ADDRESS: 'rt@probe.example', MAILSCOUT_INBOX: 'smtp://127.0.0.1:0' })
     await expect.poll(() => get(`${ofProbe}/mail`)).toMatchObject(inUse('rt@probe.example'))

@@ -21,6 +21,7 @@ import { makeCertificate } from '../../support/servers/certificate.ts'
 import { whyNoDovecot } from '../../support/servers/dovecot.ts'
 import { mailProvider } from '../../support/servers/mail-provider.ts'
 import { pop3Server } from '../../support/servers/pop3-server.ts'
+import { variant } from '../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-serve-'))
@@ -79,19 +80,22 @@ test('the doctor checks the built-in probe without any settings', async () => {
   expect(await served.command('doctor', 'probe')).toMatch(/^ok +probe: is running/m)
 })
 
-test('a burst of requests starts only a few database processes, because each keeps its own caches', async () => {
-  const burst = Array.from({ length: 40 }, () => ['/readiness', '/monitors']).flat()
-  const answers = await Promise.all(burst.map((path) => served.ask('GET', `/v1${path}`)))
-  expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
-  const host = join(settings.DATA_DIR, 'postgres/sockets')
-  const admin = connect({ host, port: 5432, user: 'postgres', database: 'postgres' }, adminSession)
-  onTestFinished(() => admin.end())
-  const processes = await admin`select from pg_stat_activity where application_name = 'mailscout system'`
-  expect(processes.length).toBeGreaterThan(0)
-  expect(processes.length).toBeLessThanOrEqual(8)
-})
+variant(
+  'a burst of requests starts only a few database processes, because each keeps its own caches',
+  async () => {
+    const burst = Array.from({ length: 40 }, () => ['/readiness', '/monitors']).flat()
+    const answers = await Promise.all(burst.map((path) => served.ask('GET', `/v1${path}`)))
+    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
+    const host = join(settings.DATA_DIR, 'postgres/sockets')
+    const admin = connect({ host, port: 5432, user: 'postgres', database: 'postgres' }, adminSession)
+    onTestFinished(() => admin.end())
+    const processes = await admin`select from pg_stat_activity where application_name = 'mailscout system'`
+    expect(processes.length).toBeGreaterThan(0)
+    expect(processes.length).toBeLessThanOrEqual(8)
+  },
+)
 
-test('"Back up now" makes the daily backup if that is due, and else an extra one', async () => {
+variant('"Back up now" makes the daily backup if that is due, and else an extra one', async () => {
   await served.ask('POST', '/v1/backups')
   await eventually('/backups').toMatchObject({ is_running: false, problem: null })
   expect(await served.ask('POST', '/v1/backups')).toMatchObject({ status: 202, body: { is_running: true } })
@@ -172,7 +176,7 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
   },
 )
 
-test('a restart logs no link, and replaces a lost probe folder', async () => {
+variant('a restart logs no link, and replaces a lost probe folder', async () => {
   expect(await served.stop()).toBe(0)
   rmSync(probeFolder, { recursive: true })
   served = await startServe({ ...settings, PUBLIC_URL: 'https://other.example' })

@@ -23,6 +23,7 @@ import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addResult } from '../../support/samples/records.ts'
+import { variant } from '../../support/variant.ts'
 
 const id = uuidOf(1)
 const daysAgo = (days: number) => (Math.floor(Date.now() / dayMs) - days) * dayMs
@@ -206,7 +207,7 @@ test.for(['before', 'after'])(
   },
 )
 
-test('the time that dropped tests covered stays observed, also after a restore', async () => {
+variant('the time that dropped tests covered stays observed, also after a restore', async () => {
   const target = await freshDatabase()
   await fresh.admin.begin((from) =>
     target.admin.begin(async (to) => loadSnapshot(to, await openSnapshot(from))),

@@ -11,6 +11,7 @@ import { Random } from '../../sim/random.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
 import { beginRecord } from '../../support/clocked/record.ts'
 import type { Json } from '../../support/coordinator/api.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -129,7 +130,8 @@ async function correctSome(record: Record, random: Random): Promise<void> {
   expect((await read()).report).toEqual(before)
 }
 
-const seeds = Array.from({ length: Number(process.env.FIGURES_SEEDS ?? 4) }, (_, index) => index + 1)
+const length = Number(process.env.FIGURES_SEEDS ?? byLevel({ gate: 1, all: 4 }))
+const seeds = Array.from({ length }, (_, index) => index + 1)
 
 test.for(seeds)('history %i', { timeout: 120_000 }, async (seed, { onTestFailed }) => {
   const random = new Random(BigInt(seed)).stream('figures')

@@ -22,6 +22,7 @@ import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { stepsOf } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 let host: Host
 let folder: string
@@ -102,7 +103,11 @@ async function reportRareRecords(story: Story, monitor_id: string): Promise<void
     await ingestBatch(host.api.context, probe, { ...probe.batchOf([]), routes, attempts })
 }
 
-test.each(parts)(
+/** The gate has the vital parts, and the first two of each other sort. */
+const sortOf = ({ name }: Part) => (name in vital ? name : name.split(' ')[0])
+const chosen = [...Map.groupBy(parts, sortOf).values()].flatMap((ofSort) => firstInGate(2, ofSort))
+
+test.each(chosen)(
   "$name: another monitor's outage alerts, and the operator is told",
   async ({ name, told, plant }) => {
     const story = await Story.begin(host, ['eu'])

@@ -9,6 +9,7 @@ import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { addCoverage } from '../../support/samples/coverage.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { variant } from '../../support/variant.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor
@@ -150,7 +151,7 @@ describe('a customer with more monitors than one request handles', () => {
     await copyMonitor(api.admin, monitor.id, count - 1)
   })
 
-  test('is paused, and a resume replaces a pause that is not finished', async () => {
+  variant('is paused, and a resume replaces a pause that is not finished', async () => {
     const ask = async (verb: string) => (await api.operator('POST', `/v1/${customer()}/${verb}`, {})).body
     expect(await ask('pause')).toEqual({ monitors: count })
     expect(await get(customer())).toMatchObject({ monitors_paused: 500 })

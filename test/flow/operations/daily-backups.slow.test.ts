@@ -12,6 +12,7 @@ import { type Json, startTestApi, testSetup } from '../../support/coordinator/ap
 import { DatabaseRelay } from '../../support/database/relay.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { variant } from '../../support/variant.ts'
 
 const named = (day: number, number = '') => `mailscout-2020-01-0${day}${number}.backup`
 const inFolder = (folder: string) => readdirSync(folder).filter((name) => !name.startsWith('.'))
@@ -73,29 +74,32 @@ async function newInstallation() {
   }
 }
 
-test('one of two coordinators makes the backups, both answer alike, and the other takes over', async () => {
-  const add = await newInstallation()
-  const folders = [newFolder(), newFolder()] as const
-  const both = [await add(folders[0]), await add(folders[1])] as const
-  await Promise.all(both.map((one) => one.attemptOn(1)))
-  expect(folders.flatMap(inFolder)).toEqual([named(1)])
-  const [first, second] = inFolder(folders[0]).length > 0 ? ([0, 1] as const) : ([1, 0] as const)
-  const [maker, other] = [both[first], both[second]]
-  expect(await other.status()).toMatchObject({ folder: folders[first], files: [{ name: named(1) }] })
-  expect(await other.status()).toEqual(await maker.status())
-  expect((await other.readiness()).finding).toContain(`The latest is ${named(1)} in ${folders[first]} on `)
-  expect((await other.ask('GET', `/v1/backups/${named(1)}`)).body.detail).toContain('another coordinator')
+variant(
+  'one of two coordinators makes the backups, both answer alike, and the other takes over',
+  async () => {
+    const add = await newInstallation()
+    const folders = [newFolder(), newFolder()] as const
+    const both = [await add(folders[0]), await add(folders[1])] as const
+    await Promise.all(both.map((one) => one.attemptOn(1)))
+    expect(folders.flatMap(inFolder)).toEqual([named(1)])
+    const [first, second] = inFolder(folders[0]).length > 0 ? ([0, 1] as const) : ([1, 0] as const)
+    const [maker, other] = [both[first], both[second]]
+    expect(await other.status()).toMatchObject({ folder: folders[first], files: [{ name: named(1) }] })
+    expect(await other.status()).toEqual(await maker.status())
+    expect((await other.readiness()).finding).toContain(`The latest is ${named(1)} in ${folders[first]} on `)
+    expect((await other.ask('GET', `/v1/backups/${named(1)}`)).body.detail).toContain('another coordinator')
 
-  expect((await other.ask('POST', '/v1/backups')).body.is_running).toBe(true)
-  await maker.daily.follow()
-  expect(await other.status()).toMatchObject({ is_running: false, files: [{}, {}] })
+    expect((await other.ask('POST', '/v1/backups')).body.is_running).toBe(true)
+    await maker.daily.follow()
+    expect(await other.status()).toMatchObject({ is_running: false, files: [{}, {}] })
 
-  await maker.die()
-  await other.daily.follow()
-  expect(inFolder(folders[second])).toEqual([named(1)])
-  await maker.attemptOn(2)
-  expect(inFolder(folders[first])).not.toContain(named(2))
-})
+    await maker.die()
+    await other.daily.follow()
+    expect(inFolder(folders[second])).toEqual([named(1)])
+    await maker.attemptOn(2)
+    expect(inFolder(folders[first])).not.toContain(named(2))
+  },
+)
 
 test('MAILSCOUT_BACKUP_KEEP=0 switches them off, unless another coordinator makes them', async () => {
   const add = await newInstallation()
@@ -110,61 +114,67 @@ test('MAILSCOUT_BACKUP_KEEP=0 switches them off, unless another coordinator make
   expect(await off.status()).toMatchObject({ folder, files: [{ name: named(1) }] })
 })
 
-test('the oldest daily backup goes, but none of another installation or from before an upgrade', async () => {
-  const folder = newFolder()
-  const good = await (await newInstallation())(folder, { keep: 1 })
-  const kept = ['before-upgrade-0132-2020-01-01T000000Z.backup', 'mailscout-own.backup']
-  for (const name of [...kept, `${named(1)}.7.unfinished`]) writeFileSync(join(folder, name), '')
-  await good.attemptOn(1)
-  const empty = await (await newInstallation())(folder, { keep: 1 })
-  await empty.attemptOn(1)
-  expect(inFolder(folder)).toEqual(expect.arrayContaining([named(1), named(1, 'T240002Z')]))
-  await empty.attemptOn(2)
-  expect(inFolder(folder).sort()).toEqual([kept[0], named(1), named(2), kept[1]])
-  await good.attemptOn(3)
-  expect(await good.status()).toMatchObject({
-    files: [
-      { name: named(3), is_own: true },
-      { name: named(2), is_own: false },
-    ],
-    upgrade_files: [{ name: kept[0] }],
-  })
-  expect((await readBackup(join(folder, named(3)), null)).keys).toEqual({ 'coordinator.pem': 'a key' })
-})
+variant(
+  'the oldest daily backup goes, but none of another installation or from before an upgrade',
+  async () => {
+    const folder = newFolder()
+    const good = await (await newInstallation())(folder, { keep: 1 })
+    const kept = ['before-upgrade-0132-2020-01-01T000000Z.backup', 'mailscout-own.backup']
+    for (const name of [...kept, `${named(1)}.7.unfinished`]) writeFileSync(join(folder, name), '')
+    await good.attemptOn(1)
+    const empty = await (await newInstallation())(folder, { keep: 1 })
+    await empty.attemptOn(1)
+    expect(inFolder(folder)).toEqual(expect.arrayContaining([named(1), named(1, 'T240002Z')]))
+    await empty.attemptOn(2)
+    expect(inFolder(folder).sort()).toEqual([kept[0], named(1), named(2), kept[1]])
+    await good.attemptOn(3)
+    expect(await good.status()).toMatchObject({
+      files: [
+        { name: named(3), is_own: true },
+        { name: named(2), is_own: false },
+      ],
+      upgrade_files: [{ name: kept[0] }],
+    })
+    expect((await readBackup(join(folder, named(3)), null)).keys).toEqual({ 'coordinator.pem': 'a key' })
+  },
+)
 
-test('a folder that has vanished is not made anew, until it is back or the operator starts afresh', async () => {
-  const add = await newInstallation()
-  const folder = join(newFolder(), 'backups')
-  const [maker, other] = [await add(folder), await add(folder)]
-  await maker.attemptOn(1)
-  onTestFinished(await other.daily.start())
-  await other.daily.follow()
-  renameSync(folder, `${folder}.away`)
-  await expect(maker.attemptOn(2)).rejects.toThrow(`${folder} is missing`)
-  expect(await other.status()).toMatchObject({ files: [] })
-  const record = join(maker.dataDir, 'backup-folders')
-  expect(await other.readiness()).toMatchObject({
-    status: 'warning',
-    finding: expect.stringContaining(`copy the folder back. To start afresh, delete the file ${record}`),
-  })
+variant(
+  'a folder that has vanished is not made anew, until it is back or the operator starts afresh',
+  async () => {
+    const add = await newInstallation()
+    const folder = join(newFolder(), 'backups')
+    const [maker, other] = [await add(folder), await add(folder)]
+    await maker.attemptOn(1)
+    onTestFinished(await other.daily.start())
+    await other.daily.follow()
+    renameSync(folder, `${folder}.away`)
+    await expect(maker.attemptOn(2)).rejects.toThrow(`${folder} is missing`)
+    expect(await other.status()).toMatchObject({ files: [] })
+    const record = join(maker.dataDir, 'backup-folders')
+    expect(await other.readiness()).toMatchObject({
+      status: 'warning',
+      finding: expect.stringContaining(`copy the folder back. To start afresh, delete the file ${record}`),
+    })
 
-  await maker.die()
-  await expect(other.attemptOn(2)).rejects.toThrow('is missing')
-  expect(existsSync(folder)).toBe(false)
-  // An empty mount point.
-  mkdirSync(folder)
-  await expect(other.attemptOn(2)).rejects.toThrow('has lost its backups')
-  expect(readdirSync(folder)).toEqual([])
+    await maker.die()
+    await expect(other.attemptOn(2)).rejects.toThrow('is missing')
+    expect(existsSync(folder)).toBe(false)
+    // An empty mount point.
+    mkdirSync(folder)
+    await expect(other.attemptOn(2)).rejects.toThrow('has lost its backups')
+    expect(readdirSync(folder)).toEqual([])
 
-  renameSync(`${folder}.away`, folder)
-  await other.attemptOn(1)
-  expect(await other.readiness()).toMatchObject({ status: 'ok' })
+    renameSync(`${folder}.away`, folder)
+    await other.attemptOn(1)
+    expect(await other.readiness()).toMatchObject({ status: 'ok' })
 
-  rmSync(folder, { recursive: true })
-  rmSync(join(other.dataDir, 'backup-folders'))
-  await other.attemptOn(2)
-  expect(inFolder(folder)).toEqual([named(2)])
-})
+    rmSync(folder, { recursive: true })
+    rmSync(join(other.dataDir, 'backup-folders'))
+    await other.attemptOn(2)
+    expect(inFolder(folder)).toEqual([named(2)])
+  },
+)
 
 test('a backup that fails removes nothing, says why, and leaves no file even if it was killed', async () => {
   const folder = newFolder()

@@ -24,6 +24,7 @@ import { makeKeys, makeTestMail, makeToken, root, split } from '../../support/re
 import { makeCertificate } from '../../support/servers/certificate.ts'
 import { createDovecot, type Dovecot, whyNoDovecot } from '../../support/servers/dovecot.ts'
 import { maildirOf } from '../../support/servers/maildir.ts'
+import { variant } from '../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
 const tag = 'af1c9a07be3d852'
@@ -160,7 +161,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
       },
     )
 
-    test('is found among 10,000 messages in the spam folder', async () => {
+    variant('is found among 10,000 messages in the spam folder', async () => {
       const mailbox = account()
       mailbox.flood('Junk', 9500)
       const filter: Filter = (raw) => {

@@ -26,6 +26,7 @@ import { adminSession } from '../../support/database/address.ts'
 import { withPreparedDatabase } from '../../support/database/prepared.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { pop3Server } from '../../support/servers/pop3-server.ts'
+import { isThorough } from '../../support/thorough.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'mailscout-hangs-'))
 // As root, the database runs as another user.
@@ -144,25 +145,26 @@ test
     },
   )
 
-test.concurrent('a blocked main thread is reported, and keeps running where nothing would restart it', {
-  timeout,
-}, async (context) => {
-  const { expect, onTestFinished } = context
-  const settings = { ...settingsOf('shell'), INVOCATION_ID: 'of a terminal', SYSTEMD_EXEC_PID: '1' }
-  const served = await startServe(settings)
-  onTestFinished(async () => void (await served.stop()))
-  await signInAndConnect(served, context)
-  const probePid = probePidOf(served)
-  process.kill(served.pid, 'SIGUSR2')
-  await expect
-    .poll(() => smsOf(served, 'MAILSCOUT'), afterHang)
-    .toEqual([expect.stringMatching(/MAILSCOUT DOWN .* its process hangs/)])
-  await writeFile(settings.BLOCKING_PIPE, 'go on')
-  await expect.poll(() => smsOf(served, 'MAILSCOUT UP'), afterHang).toHaveLength(1)
-  expect(smsOf(served, 'MAILSCOUT DOWN')).toHaveLength(1)
-  expect(probePidOf(served)).toBe(probePid)
-  expect(await served.stop()).toBe(0)
-})
+if (isThorough)
+  test.concurrent('a blocked main thread is reported, and keeps running where nothing would restart it', {
+    timeout,
+  }, async (context) => {
+    const { expect, onTestFinished } = context
+    const settings = { ...settingsOf('shell'), INVOCATION_ID: 'of a terminal', SYSTEMD_EXEC_PID: '1' }
+    const served = await startServe(settings)
+    onTestFinished(async () => void (await served.stop()))
+    await signInAndConnect(served, context)
+    const probePid = probePidOf(served)
+    process.kill(served.pid, 'SIGUSR2')
+    await expect
+      .poll(() => smsOf(served, 'MAILSCOUT'), afterHang)
+      .toEqual([expect.stringMatching(/MAILSCOUT DOWN .* its process hangs/)])
+    await writeFile(settings.BLOCKING_PIPE, 'go on')
+    await expect.poll(() => smsOf(served, 'MAILSCOUT UP'), afterHang).toHaveLength(1)
+    expect(smsOf(served, 'MAILSCOUT DOWN')).toHaveLength(1)
+    expect(probePidOf(served)).toBe(probePid)
+    expect(await served.stop()).toBe(0)
+  })
 
 test
   .skipIf(lacksNamespaces)

@@ -16,6 +16,7 @@ import { freePort } from '../../../demo/free-port.ts'
 import { commandIn, openFolder } from '../../support/damage.ts'
 import { inDatabase } from '../../support/database/address.ts'
 import { emptyDatabase, everyRow, freshDatabase } from '../../support/database/database.ts'
+import { variant } from '../../support/variant.ts'
 
 const folder = openFolder()
 const backup = join(folder, 'backup')
@@ -118,7 +119,7 @@ describe('an external database', () => {
     await open(options)
   })
 
-  test('is made by coordinators that share the files of an interrupted first start', async () => {
+  variant('is made by coordinators that share the files of an interrupted first start', async () => {
     const options = site(newDataDir(), (await made(emptyDatabase)).address)
     const { config } = options
     secretKeysFrom(config, runtime)()
@@ -148,7 +149,7 @@ describe('the embedded database', () => {
     expect(existsSync(join(options.config.dataDir, 'postgres'))).toBe(false)
   })
 
-  test('is still missing if it was emptied, or after a restore that failed', async () => {
+  variant('is still missing if it was emptied, or after a restore that failed', async () => {
     const options = site(usedDataDir(), null)
     mkdirSync(join(options.config.dataDir, 'postgres/data'), { recursive: true })
     await refusal(open(options))

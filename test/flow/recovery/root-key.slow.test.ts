@@ -19,6 +19,7 @@ import { freshDatabase, type TestDatabase } from '../../support/database/databas
 import { DatabaseRelay } from '../../support/database/relay.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { variant } from '../../support/variant.ts'
 
 const operatorKey = 'operator-'.repeat(5)
 let own: TestDatabase
@@ -110,7 +111,7 @@ afterEach(async () => {
   folder.remove()
 })
 
-test('without probes, a vanished data directory is a fault, and the coordinator runs', async () => {
+variant('without probes, a vanished data directory is a fault, and the coordinator runs', async () => {
   await stop('probe')
   expect(messages()).not.toContain('was missing')
   await own.admin`update probes set retired_at = now()`
@@ -148,13 +149,16 @@ test('a probe is told to use its new token, keeps its id and key, and never retu
   expect(messages()).not.toContain('enrolling')
 })
 
-test('a probe that ignores the token, as released ones do, enrolls once identity.json is deleted', async () => {
-  const { token } = await replace()
-  await runCoordinator()
-  await stop('probe')
-  rmSync(at('probe/identity.json'))
-  await expectConnects(token)
-})
+variant(
+  'a probe that ignores the token, as released ones do, enrolls once identity.json is deleted',
+  async () => {
+    const { token } = await replace()
+    await runCoordinator()
+    await stop('probe')
+    rmSync(at('probe/identity.json'))
+    await expectConnects(token)
+  },
+)
 
 test('only the probe itself can use its new token', async () => {
   const { token } = await replace()
@@ -178,7 +182,7 @@ test('nothing is changed while a coordinator runs, or in a folder without an ins
   expect(read('first/keys/root.pem')).toBe(before)
 })
 
-test('a second coordinator works only with a copy of the new keys', async () => {
+variant('a second coordinator works only with a copy of the new keys', async () => {
   cpSync(at('first/keys'), at('second/keys'), { recursive: true })
   const oldKeys = loadCoordinatorKeys(at('second'), runtime)
   const { token } = await replace()
@@ -225,12 +229,12 @@ describe('with the root key offline', () => {
     expect(existsSync(at('first/keys/root.pem'))).toBe(false)
   })
 
-  test('readiness watches the certificates', async () => {
+  variant('readiness watches the certificates', async () => {
     const { items } = await api().get<Json>('/v1/readiness')
     expect(items).toContainEqual(expect.objectContaining({ id: 'certificates', status: 'ok' }))
   })
 
-  test('a missing root.pub stops the start', async () => {
+  variant('a missing root.pub stops the start', async () => {
     rmSync(at('first/keys/root.pub'))
     await expect(runCoordinator()).rejects.toThrow('has no root key')
   })

@@ -9,6 +9,7 @@ import { type Served, startServe } from '../../support/coordinator/served.ts'
 import { commandIn, damages, openFolder } from '../../support/damage.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { byLevel, isThorough } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 const folder = openFolder()
@@ -69,16 +70,19 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('comes back from `cp -r` with every file zeroed that can be rebuilt, and keeps those files', async () => {
-  const dataDir = copy('-r')
-  const kept = ['settings-cache.json', 'probe/probe.sqlite', 'probe/identity.json', 'probe/keys/probe.pem']
-  for (const name of [...kept, 'probe/probe.lock', ...globSync('outage-*', { cwd: dataDir })])
-    damages.zeroed(join(dataDir, name))
-  const served = await start(dataDir)
-  await expectWorking(served)
-  for (const name of kept) expect(existsSync(join(dataDir, `${name}.damaged`)), name).toBe(true)
-  expect(served.output()).toContain('probe.pem.damaged')
-})
+variant(
+  'comes back from `cp -r` with every file zeroed that can be rebuilt, and keeps those files',
+  async () => {
+    const dataDir = copy('-r')
+    const kept = ['settings-cache.json', 'probe/probe.sqlite', 'probe/identity.json', 'probe/keys/probe.pem']
+    for (const name of [...kept, 'probe/probe.lock', ...globSync('outage-*', { cwd: dataDir })])
+      damages.zeroed(join(dataDir, name))
+    const served = await start(dataDir)
+    await expectWorking(served)
+    for (const name of kept) expect(existsSync(join(dataDir, `${name}.damaged`)), name).toBe(true)
+    expect(served.output()).toContain('probe.pem.damaged')
+  },
+)
 
 if (isThorough)
   test('the command for a damaged key takes it from a backup', async () => {
@@ -103,23 +107,26 @@ test.each(byLevel({ gate: ['keys'], all: ['keys/root.pem', 'keys'] }))(
   },
 )
 
-test('after the root key is replaced, the built-in probe enrolls by itself and keeps its files', async () => {
-  const dataDir = copy()
-  const read = (name: string) => readFileSync(join(dataDir, name), 'utf8')
-  const before = { root: read('keys/root.pem'), probe: read('probe/keys/probe.pem') }
-  const served = await start(dataDir)
-  await expect(served.command('replace-root-key')).rejects.toThrow('Mailscout is running')
-  expect(read('keys/root.pem')).toBe(before.root)
-  await served.stop()
+variant(
+  'after the root key is replaced, the built-in probe enrolls by itself and keeps its files',
+  async () => {
+    const dataDir = copy()
+    const read = (name: string) => readFileSync(join(dataDir, name), 'utf8')
+    const before = { root: read('keys/root.pem'), probe: read('probe/keys/probe.pem') }
+    const served = await start(dataDir)
+    await expect(served.command('replace-root-key')).rejects.toThrow('Mailscout is running')
+    expect(read('keys/root.pem')).toBe(before.root)
+    await served.stop()
 
-  const printed = await served.command('replace-root-key')
-  expect(printed).not.toContain('MAILSCOUT_ENROLMENT_TOKEN')
-  await expectWorking(await start(dataDir))
-  expect(printed).toContain(`The new root key is ${JSON.parse(read('probe/identity.json')).root_x}\n`)
-  expect(read('probe/keys/probe.pem')).toBe(before.probe)
-})
+    const printed = await served.command('replace-root-key')
+    expect(printed).not.toContain('MAILSCOUT_ENROLMENT_TOKEN')
+    await expectWorking(await start(dataDir))
+    expect(printed).toContain(`The new root key is ${JSON.parse(read('probe/identity.json')).root_x}\n`)
+    expect(read('probe/keys/probe.pem')).toBe(before.probe)
+  },
+)
 
-test('the command for a database that starts but is damaged restores a backup', async () => {
+variant('the command for a database that starts but is damaged restores a backup', async () => {
   const dataDir = copy()
   damages.zeroed(join(dataDir, 'postgres/data/base/5/pg_filenode.map'))
   follow(await failureOf(dataDir), dataDir)

@@ -26,7 +26,8 @@ import {
   write,
 } from '../../support/responder/fake-server.ts'
 import { makeKeys, makeTestMail, makeToken, root, target } from '../../support/responder/mails.ts'
-import { byLevel } from '../../support/thorough.ts'
+import { byLevel, firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 useFakeServer()
 
@@ -77,7 +78,7 @@ describe('several addresses', () => {
     expect([command, join(server, configFile), join(server, forwardFile)].filter(existsSync)).toEqual([])
   })
 
-  test.each(byLevel({ gate: forms.slice(0, 1), all: forms }))(
+  variant.each(byLevel({ gate: forms.slice(0, 1), all: forms }))(
     '20,000 come from a file and raise the reply limit, for %s',
     (_, program) => {
       installed(...onOpenSmtpd, '--program', program, ...listFile(many(20_000).join('\n')))
@@ -110,7 +111,7 @@ describe('nothing is changed', () => {
     expect(everything()).toEqual(before)
   }
 
-  test.each(forms)('if the responder for %s rejects the new settings', (_, program) => {
+  test.each(firstInGate(1, forms))('if the responder for %s rejects the new settings', (_, program) => {
     installed('--program', program)
     refused(['--program', program, '--root-keys', 'short'], /would reject its new settings: .*43 characters/s)
     refused(
@@ -147,7 +148,7 @@ describe('nothing is changed', () => {
   test('if the mail server has no way to answer a local part', () =>
     refused([...onOpenSmtpd, '--local-part', 'scout'], /needs Postfix or Exim/))
 
-  test('if the last step fails, with a new user or an existing .forward', () => {
+  variant('if the last step fails, with a new user or an existing .forward', () => {
     tool('sendmail', 'echo "$2... User unknown"')
     refused(['--system', 'sendmail'], /does not deliver scout@customer.example/)
     addUser()
@@ -163,7 +164,7 @@ describe('nothing is changed', () => {
 })
 
 describe('a mailbox that keeps test messages', () => {
-  test('is named, unless copies were asked for or there is no mailbox', () => {
+  variant('is named, unless copies were asked for or there is no mailbox', () => {
     expect(installed()).not.toContain('also gets')
     script('--uninstall', '--keep-data')
     addUser()
@@ -178,20 +179,26 @@ describe('a mailbox that keeps test messages', () => {
   })
 })
 
-test.each(forms)('a reply for another address does not end the wait, with %s', (_, program) => {
-  const arrives = (address: string) => {
-    writeFileSync(join(folder, 'mail'), mailTo(address))
-    tool('sleep', `'${command}' <'${join(folder, 'mail')}'`)
-    return install('--program', program, '--wait', '2')
-  }
-  expect(arrives('old@customer.example')).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining(`answered no test of:\n  ${target}\n`),
-  })
-  expect(arrives(target)).toMatchObject({ status: 0, stdout: expect.stringContaining(`sent, for ${target}`) })
-})
+test.each(firstInGate(1, forms))(
+  'a reply for another address does not end the wait, with %s',
+  (_, program) => {
+    const arrives = (address: string) => {
+      writeFileSync(join(folder, 'mail'), mailTo(address))
+      tool('sleep', `'${command}' <'${join(folder, 'mail')}'`)
+      return install('--program', program, '--wait', '2')
+    }
+    expect(arrives('old@customer.example')).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining(`answered no test of:\n  ${target}\n`),
+    })
+    expect(arrives(target)).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining(`sent, for ${target}`),
+    })
+  },
+)
 
-test.each(['50', '1e6'])('a reply limit of %s stays', (limit) => {
+variant.each(['50', '1e6'])('a reply limit of %s stays', (limit) => {
   write(configFile, `{"addresses": ["old@customer.example"], "replies_per_hour": ${limit}}`)
   installed(...onOpenSmtpd, ...listFile(many(limit === '50' ? 2 : 1000).join('\n')))
   expect(config().replies_per_hour).toBe(Number(limit))

@@ -38,16 +38,20 @@ import {
 } from '../../support/responder/fake-server.ts'
 import { makeTestMail, makeToken, probe, root, target } from '../../support/responder/mails.ts'
 import { frontProxy, proxyAnswers } from '../../support/servers/front-proxy.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 useFakeServer()
 
 describe('after the installation', () => {
-  test.each([
-    ['postfix', pipeLine, () => undefined],
-    ['exim', eximLine, () => beServer('exim4')],
-    ['opensmtpd', pipeLine, () => beServer('smtpctl')],
-    ['sendmail', pipeLine, () => beServer('sendmail.sendmail')],
-  ])('%s answers a genuine message and ignores others, without output', (system, line, prepare) => {
+  test.each(
+    firstInGate(2, [
+      ['postfix', pipeLine, () => undefined],
+      ['exim', eximLine, () => beServer('exim4')],
+      ['opensmtpd', pipeLine, () => beServer('smtpctl')],
+      ['sendmail', pipeLine, () => beServer('sendmail.sendmail')],
+    ]),
+  )('%s answers a genuine message and ignores others, without output', (system, line, prepare) => {
     prepare()
     expect(installed()).toContain(`mail server: ${system}\n`)
     expect(read(forwardFile)).toBe(`${line}\n`)
@@ -69,19 +73,19 @@ describe('after the installation', () => {
     })
   })
 
-  test('settings without addresses still apply to all addresses', () => {
+  variant('settings without addresses still apply to all addresses', () => {
     write(configFile, '{"addresses": []}')
     installed()
     expect(JSON.parse(read(configFile)).addresses).toEqual([])
   })
 
-  test('settings that Windows has saved are extended too', () => {
+  variant('settings that Windows has saved are extended too', () => {
     writeFileSync(join(server, configFile), '\ufeff{\r\n"addresses": [\r\n"a@[192.0.2.1]"\r\n]}', 'utf16le')
     installed()
     expect(JSON.parse(read(configFile)).addresses).toEqual(['a@[192.0.2.1]', target])
   })
 
-  test.each([
+  variant.each([
     ['procmail', 'home/scout/.procmailrc'],
     ['maildrop', 'home/scout/.mailfilter'],
   ])("our rules for %s appear once, before the user's, until they are uninstalled", (system, file) => {
@@ -94,7 +98,7 @@ describe('after the installation', () => {
     expect(read(file)).toBe('MINE=1\n')
   })
 
-  test('a second run changes nothing', () => {
+  variant('a second run changes nothing', () => {
     installed()
     const before = everything()
     const text = installed()
@@ -129,10 +133,12 @@ describe('it waits for the first test message', () => {
     expect(installed('--wait', '3')).toMatch(/a test message arrived and the reply was sent/)
   })
 
-  test.each([
-    [204, /asked Mailscout for a test/],
-    [429, /could not ask Mailscout for a test.*HTTP 429.*Test now/],
-  ])('after it has asked for one, and got HTTP %i', async (status, said) => {
+  test.each(
+    firstInGate(1, [
+      [204, /asked Mailscout for a test/],
+      [429, /could not ask Mailscout for a test.*HTTP 429.*Test now/],
+    ]),
+  )('after it has asked for one, and got HTTP %i', async (status, said) => {
     const asked: string[] = []
     await using coordinator = createServer((request, response) => {
       if (request.method !== 'POST') return void response.end(readFileSync(bundle))
@@ -151,7 +157,7 @@ describe('it waits for the first test message', () => {
     expect(asked).toEqual(['/responder/tests/id.token'])
   })
 
-  test('and says why it was not', () => {
+  variant('and says why it was not', () => {
     meanwhile(makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
     expect(install('--wait', '3')).toMatchObject({
       status: 1,
@@ -159,7 +165,7 @@ describe('it waits for the first test message', () => {
     })
   })
 
-  test('and says where to look if none comes', () => {
+  variant('and says where to look if none comes', () => {
     meanwhile(letter)
     expect(install('--wait', '2')).toMatchObject({
       status: 1,
@@ -184,32 +190,37 @@ test('the program is downloaded from the coordinator', async () => {
   expect(read('usr/local/lib/mailscout/mailscout-responder.cjs')).toBe(readFileSync(bundle, 'utf8'))
 })
 
-test.each(proxyAnswers)("a proxy's HTTP %i is named instead of a wrong checksum", async (status, named) => {
-  const from = ['--from', `http://${await frontProxy(status)}`, '--sha256', '0'.repeat(64)]
-  const env = { PATH: path, MAILSCOUT_PREFIX: server }
-  const running = promisify(execFile)('/bin/sh', [scriptPath, ...from, ...settings], { env })
-  await expect(running).rejects.toMatchObject({ stderr: expect.stringMatching(named) })
-})
+variant.each(proxyAnswers)(
+  "a proxy's HTTP %i is named instead of a wrong checksum",
+  async (status, named) => {
+    const from = ['--from', `http://${await frontProxy(status)}`, '--sha256', '0'.repeat(64)]
+    const env = { PATH: path, MAILSCOUT_PREFIX: server }
+    const running = promisify(execFile)('/bin/sh', [scriptPath, ...from, ...settings], { env })
+    await expect(running).rejects.toMatchObject({ stderr: expect.stringMatching(named) })
+  },
+)
 
 describe('a mailbox that is in use', () => {
   // Postfix stops at a line that defers, so ours comes before any mailbox that would get a duplicate.
   const comment = '# mine\n\nal@b.example,\n'
-  test.each([
-    ['without .forward keeps its mail', undefined, `${pipeLine}\n\\scout\n`],
-    ['keeps its other addresses', `bob@b.example\n${comment}`, `${pipeLine}\nbob@b.example\n${comment}`],
-    ['gets the pipe of the older guide mended', `\\scout, "|${command}"\n`, `${pipeLine}\n\\scout\n`],
-    [
-      'gets a pipe between others mended',
-      `a@b.example, "|${command}", \\scout\n`,
-      `${pipeLine}\na@b.example, \\scout\n`,
-    ],
-    ['gets the plain pipe of the older guide mended', `|${command}\n`, `${pipeLine}\n`],
-    [
-      'keeps a responder of its own making',
-      '"|env A=b mailscout-responder"\n',
-      '"|env A=b mailscout-responder"\n',
-    ],
-  ])('%s', (_, before, after) => {
+  test.each(
+    firstInGate(2, [
+      ['without .forward keeps its mail', undefined, `${pipeLine}\n\\scout\n`],
+      ['keeps its other addresses', `bob@b.example\n${comment}`, `${pipeLine}\nbob@b.example\n${comment}`],
+      ['gets the pipe of the older guide mended', `\\scout, "|${command}"\n`, `${pipeLine}\n\\scout\n`],
+      [
+        'gets a pipe between others mended',
+        `a@b.example, "|${command}", \\scout\n`,
+        `${pipeLine}\na@b.example, \\scout\n`,
+      ],
+      ['gets the plain pipe of the older guide mended', `|${command}\n`, `${pipeLine}\n`],
+      [
+        'keeps a responder of its own making',
+        '"|env A=b mailscout-responder"\n',
+        '"|env A=b mailscout-responder"\n',
+      ],
+    ]),
+  )('%s', (_, before, after) => {
     addUser()
     if (before !== undefined) write(forwardFile, before)
     installed()
@@ -239,11 +250,13 @@ describe('when Node is gone or broken', () => {
       launcher.replace(/^node=.*$/m, `node='${join(tools, text === '' ? 'none' : 'broken')}'`),
     )
   }
-  test.each([
-    ['gone', ''],
-    ['broken', 'echo "cannot load libnode.so" >&2; exit 127'],
-    ['killed for a system call', 'kill -SYS $$'],
-  ])('%s: the sh version answers', (_, text) => {
+  test.each(
+    firstInGate(1, [
+      ['gone', ''],
+      ['broken', 'echo "cannot load libnode.so" >&2; exit 127'],
+      ['killed for a system call', 'kill -SYS $$'],
+    ]),
+  )('%s: the sh version answers', (_, text) => {
     installed()
     spoilNode(text)
     expect(deliver(letter)).toEqual(done)
@@ -262,7 +275,7 @@ describe('when Node is gone or broken', () => {
     expect(deliver('Subject: about Mailscout\n\nHello!\n')).toEqual(done)
   })
 
-  test('a crash after the reply causes no second one', () => {
+  variant('a crash after the reply causes no second one', () => {
     installed()
     spoilNode('node "$@"; kill -SYS $$')
     deliver(makeTestMail())
@@ -281,7 +294,7 @@ describe('when Node is gone or broken', () => {
     expect(read('var/lib/mailscout-responder/pipe.log')).toMatch(/status \d+: /)
   })
 
-  test('a crash after the message was read defers it', () => {
+  variant('a crash after the message was read defers it', () => {
     installed()
     spoilNode('cat >/dev/null; exit 1')
     expect(deliver(letter).status).toBe(75)
@@ -294,7 +307,7 @@ describe('when Node is gone or broken', () => {
     expect(deliver(makeTestMail())).toEqual({ ...done, status: 75 })
   })
 
-  test("the program's error reaches Postfix, whatever warnings Node prints first", () => {
+  variant("the program's error reaches Postfix, whatever warnings Node prints first", () => {
     installed()
     write(configFile, '{')
     expect(deliver(makeTestMail())).toMatchObject({
@@ -412,7 +425,7 @@ describe('on other systems', () => {
   })
 })
 
-test('--envelope-from sets the sender of replies, and replaces an earlier one', () => {
+variant('--envelope-from sets the sender of replies, and replaces an earlier one', () => {
   installed('--envelope-from', 'first@customer.example')
   installed('--envelope-from', 'Bounces@customer.example')
   expect(JSON.parse(read(configFile)).envelope_from).toBe('bounces@customer.example')

@@ -7,6 +7,8 @@ import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { awaitResponders } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 import { type Begun, begin } from './story.ts'
 
 let host: Host
@@ -15,19 +17,22 @@ beforeAll(async () => {
 })
 afterAll(() => host?.stop())
 
-test('many monitors make one message, a later one gets its own, and a restart changes nothing', async () => {
-  const { story, server, pass } = await begin(host, 12)
-  await story.onboard('Bolt', [{ name: 'IMAP late', target: { host: 'late.example' }, vantages: 2 }])
-  await pass(5)
-  story.work.disabled.add('escalate')
-  server.isUp = false
-  expect(await pass(40)).toEqual([expect.stringMatching(/Acme: IMAP \d+ and 11 others/)])
-  story.isRunning = false
-  await pass(5)
-  story.isRunning = true
-  story.serverOf('late.example').isUp = false
-  expect(await pass(40)).toEqual([expect.stringContaining('FAULT Bolt: IMAP late')])
-})
+variant(
+  'many monitors make one message, a later one gets its own, and a restart changes nothing',
+  async () => {
+    const { story, server, pass } = await begin(host, 12)
+    await story.onboard('Bolt', [{ name: 'IMAP late', target: { host: 'late.example' }, vantages: 2 }])
+    await pass(5)
+    story.work.disabled.add('escalate')
+    server.isUp = false
+    expect(await pass(40)).toEqual([expect.stringMatching(/Acme: IMAP \d+ and 11 others/)])
+    story.isRunning = false
+    await pass(5)
+    story.isRunning = true
+    story.serverOf('late.example').isUp = false
+    expect(await pass(40)).toEqual([expect.stringContaining('FAULT Bolt: IMAP late')])
+  },
+)
 
 const acknowledge = async ({ story }: Begun, verb = 'acknowledge') =>
   story.ask('POST', `incidents/${(await story.ask('GET', 'incidents')).data[0].id}/${verb}`, {})
@@ -66,18 +71,21 @@ const chosen: Record<string, [(begun: Begun) => Promise<unknown>, (begun: Begun)
   ],
 }
 
-test.each(Object.entries(chosen))('%s is fine, and the time counts from its end', async (_, [start, end]) => {
-  const begun = await begin(host)
-  const { story, server, pass } = begun
-  story.work.disabled.add('escalate')
-  server.isUp = false
-  await pass(15)
-  await start(begun)
-  expect(await pass(40)).toEqual([])
-  await end(begun)
-  expect(await pass(20)).toEqual([])
-  expect(await pass(15)).toHaveLength(1)
-})
+test.each(firstInGate(4, Object.entries(chosen)))(
+  '%s is fine, and the time counts from its end',
+  async (_, [start, end]) => {
+    const begun = await begin(host)
+    const { story, server, pass } = begun
+    story.work.disabled.add('escalate')
+    server.isUp = false
+    await pass(15)
+    await start(begun)
+    expect(await pass(40)).toEqual([])
+    await end(begun)
+    expect(await pass(20)).toEqual([])
+    expect(await pass(15)).toHaveLength(1)
+  },
+)
 
 test('a window for the old server is no excuse', async () => {
   const { story, server, pass } = await begin(host)
@@ -119,7 +127,7 @@ test('one pass during a reported outage needs no further message', async () => {
   expect(await story.pass(70, 5)).toEqual([])
 })
 
-test('an outage that begins under an old UNCONFIRMED is reported after an hour', async () => {
+variant('an outage that begins under an old UNCONFIRMED is reported after an hour', async () => {
   const { story, server, pass } = await begin(host)
   await story.drainAndStopProbes()
   expect((await story.pass(90, 5)).join()).toMatch(/operator: UNCONFIRMED.*Acme: NOT WATCHED/)
@@ -141,19 +149,25 @@ test('an alert that no gateway has taken is no message', async () => {
   )
 })
 
-test.each<[string, number, (begun: Begun) => unknown]>([
-  ['UNCONFIRMED', 1, ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } })],
-  ['BLIND', 6, ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } })],
-  ['NOT REACHED', 1, ({ story }) => story.admin`delete from contact_methods`],
-  [
-    'RELAY CAP',
-    1,
-    ({ server }) => {
-      const detail = { reason_code: 'relay_cap', relay_per_hour: 10 }
-      Object.assign(server, { failure: { outcome: 'not_run', detail } })
-    },
-  ],
-])('%s counts as a message', async (keyword, count, arrange) => {
+test.each<[string, number, (begun: Begun) => unknown]>(
+  firstInGate(1, [
+    [
+      'UNCONFIRMED',
+      1,
+      ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } }),
+    ],
+    ['BLIND', 6, ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } })],
+    ['NOT REACHED', 1, ({ story }) => story.admin`delete from contact_methods`],
+    [
+      'RELAY CAP',
+      1,
+      ({ server }) => {
+        const detail = { reason_code: 'relay_cap', relay_per_hour: 10 }
+        Object.assign(server, { failure: { outcome: 'not_run', detail } })
+      },
+    ],
+  ]),
+)('%s counts as a message', async (keyword, count, arrange) => {
   const begun = await begin(host, count)
   await arrange(begun)
   begun.server.isUp = false

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -38,23 +39,26 @@ async function begin(others: string[], monitors: object[] = [imap], settings: ob
   }
 }
 
-test('monitors that no other probe can test stay, the drain says so, and a later outage alerts', async () => {
-  const { story, server, drain, preview, placed } = await begin(['us'], [imap, roundTrip])
-  expect(await preview()).toMatchObject({ moving: 2, untested: 2, staying: 0 })
-  await drain('10m')
-  expect(await story.pass(4)).toEqual([])
-  expect(await preview()).toMatchObject({
-    moving: 0,
-    staying: 2,
-    failing_elsewhere: 2,
-    losing_quorum: { count: 2, data: [{ locations: 0 }, { locations: 0 }] },
-  })
-  expect(await story.pass(30, 2)).toEqual([])
-  expect(await placed()).toEqual(['eu', 'eu'])
-  expect(await story.admin`select from probe_failures`).toHaveLength(0)
-  server.isUp = false
-  expect((await story.pass(8))[0]).toContain('Acme: DOWN M')
-})
+variant(
+  'monitors that no other probe can test stay, the drain says so, and a later outage alerts',
+  async () => {
+    const { story, server, drain, preview, placed } = await begin(['us'], [imap, roundTrip])
+    expect(await preview()).toMatchObject({ moving: 2, untested: 2, staying: 0 })
+    await drain('10m')
+    expect(await story.pass(4)).toEqual([])
+    expect(await preview()).toMatchObject({
+      moving: 0,
+      staying: 2,
+      failing_elsewhere: 2,
+      losing_quorum: { count: 2, data: [{ locations: 0 }, { locations: 0 }] },
+    })
+    expect(await story.pass(30, 2)).toEqual([])
+    expect(await placed()).toEqual(['eu', 'eu'])
+    expect(await story.admin`select from probe_failures`).toHaveLength(0)
+    server.isUp = false
+    expect((await story.pass(8))[0]).toContain('Acme: DOWN M')
+  },
+)
 
 test.each(['us', 'ap', 'sa'])('the monitor moves to the one probe that can test it: %s', async (region) => {
   const { story, server, drain, preview, placed } = await begin(['us', 'ap', 'sa'])

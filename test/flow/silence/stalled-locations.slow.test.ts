@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { beginFleet, type Side, toCustomers, withRelay } from '../../support/clocked/fleet.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -62,7 +63,7 @@ test('a spare that has passed while all was well takes over during an outage, an
   expect(await placed()).toBe('ap')
 })
 
-test("a spare behind the customer's firewall is tried less and less often", async () => {
+variant("a spare behind the customer's firewall is tried less and less often", async () => {
   const { story, spare, alerts, placed, testsAt } = await begin(2)
   Object.assign(story.serverOf('acme.example'), { allows: ['eu', 'us'], failure: stopped })
   expect(await alerts(30)).toEqual([])
@@ -89,7 +90,7 @@ test('a relay that has lost its monitors is still tried, which shows its repair'
   expect((await testsAt(eu)) - before).toBe(2)
 })
 
-test('that relay borrows a monitor if its own are paused', async () => {
+variant('that relay borrows a monitor if its own are paused', async () => {
   const { story, eu, monitor, watch, testsAt } = await begin(1)
   troubles['an expired password'](eu)
   await story.pass(15, 3)

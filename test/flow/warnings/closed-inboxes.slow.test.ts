@@ -2,6 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { beginFleet } from '../../support/clocked/fleet.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -36,10 +38,12 @@ async function closeInboxes(regions: string[], customers = ['acme', 'bolt']) {
   return fleet
 }
 
-test.each([
-  [two, 'Both probes', 'eu and us'],
-  [three, 'All 3 probes', 'ap, eu and us'],
-])('at %j, it is one fault, which hides no later outage', async (regions, lead, names) => {
+test.each(
+  firstInGate(1, [
+    [two, 'Both probes', 'eu and us'],
+    [three, 'All 3 probes', 'ap, eu and us'],
+  ]),
+)('at %j, it is one fault, which hides no later outage', async (regions, lead, names) => {
   const { story, alerts } = await closeInboxes(regions)
   expect(await story.pass(3)).toEqual([
     expect.stringContaining(`operator: MAILSCOUT FAULT ${lead} get no mail at their MX`),
@@ -53,7 +57,7 @@ test.each([
   expect(await alerts(20)).toEqual(['acme MAYBE DOWN', 'operator UNCONFIRMED'])
 })
 
-test('the operator hears of a later outage although the fault has taken the place of BLIND', async () => {
+variant('the operator hears of a later outage although the fault has taken the place of BLIND', async () => {
   const { story, alerts } = await closeInboxes(three, ['acme', 'bolt', 'cora', 'dune', 'echo', 'fern'])
   expect(await alerts(18)).toEqual(['operator MAILSCOUT FAULT'])
   const [onlyInBlind] = await story.admin`

@@ -6,6 +6,8 @@ import { beginSmall } from '../../support/clocked/causes.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import type { Json } from '../../support/coordinator/api.ts'
 import { startChatProviders } from '../../support/notifications/chat-providers.ts'
+import { firstInGate } from '../../support/thorough.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -78,7 +80,7 @@ test('a destination whose fault was not delivered gets what it would have covere
   expect(await alerts(2)).toEqual([blind])
 })
 
-test('a phone that was called about the monitors is not called again while they recover', async () => {
+variant('a phone that was called about the monitors is not called again while they recover', async () => {
   const { story, ...causes } = await begin()
   const own = [{ kind: 'voice', address: '+61400000099' }]
   await story.ask('PATCH', 'settings', { operator_destinations: own })
@@ -104,25 +106,28 @@ test('a fault that is still in its delay leaves when the first UNCONFIRMED would
   expect(await story.admin`select from incidents`).toHaveLength(2)
 })
 
-test.each(['link', 'API'])('acknowledging it by %s does so for present and later incidents', async (way) => {
-  const { story, texts, shared, ...causes } = await begin()
-  causes.begin('zone')
-  const [sms = ''] = await texts(7)
-  const count = async () =>
-    (await story.admin`select count(*)::int as all, count(put_off_at)::int as postponed from incidents`)[0]
-  expect(await count()).toEqual({ all: 2, postponed: 0 })
-  if (way === 'API') await story.ask('POST', `findings/${(await shared()).id}/acknowledge`, {})
-  else {
-    const url = new URL(/https:\S+/.exec(sms)?.[0] ?? '').pathname
-    expect((await host.api.app.inject({ url })).body).toContain('Check that zone and its registration.')
-    const headers = { 'content-type': 'application/x-www-form-urlencoded' }
-    await host.api.app.inject({ method: 'POST', url, headers, payload: 'answer=have' })
-    expect((await host.api.app.inject({ url })).body).toContain('Acknowledged at 00:13 UTC')
-  }
-  expect(await count()).toEqual({ all: 2, postponed: 2 })
-  expect(await texts(10)).toEqual([])
-  expect(await count()).toEqual({ all: 6, postponed: 6 })
-})
+test.each(firstInGate(1, ['link', 'API']))(
+  'acknowledging it by %s does so for present and later incidents',
+  async (way) => {
+    const { story, texts, shared, ...causes } = await begin()
+    causes.begin('zone')
+    const [sms = ''] = await texts(7)
+    const count = async () =>
+      (await story.admin`select count(*)::int as all, count(put_off_at)::int as postponed from incidents`)[0]
+    expect(await count()).toEqual({ all: 2, postponed: 0 })
+    if (way === 'API') await story.ask('POST', `findings/${(await shared()).id}/acknowledge`, {})
+    else {
+      const url = new URL(/https:\S+/.exec(sms)?.[0] ?? '').pathname
+      expect((await host.api.app.inject({ url })).body).toContain('Check that zone and its registration.')
+      const headers = { 'content-type': 'application/x-www-form-urlencoded' }
+      await host.api.app.inject({ method: 'POST', url, headers, payload: 'answer=have' })
+      expect((await host.api.app.inject({ url })).body).toContain('Acknowledged at 00:13 UTC')
+    }
+    expect(await count()).toEqual({ all: 2, postponed: 2 })
+    expect(await texts(10)).toEqual([])
+    expect(await count()).toEqual({ all: 6, postponed: 6 })
+  },
+)
 
 test('a monitor that it does not explain is reported, and the safety net accepts it for no other', async () => {
   const { story, texts, alerts, sides, ...causes } = await begin()
@@ -153,7 +158,7 @@ test('customers still get NOT WATCHED', async () => {
   expect(await alerts(5)).toEqual(['acme NOT WATCHED', 'bolt NOT WATCHED'])
 })
 
-test('monitors that stay without a status after the fault are reported then', async () => {
+variant('monitors that stay without a status after the fault are reported then', async () => {
   const { story, texts, sides, ...causes } = await begin()
   causes.begin('link')
   await texts(18)
@@ -169,16 +174,19 @@ test('monitors that stay without a status after the fault are reported then', as
   ])
 })
 
-test('a fault that was sent as harmless does not cover what follows when the others are retired', async () => {
-  const { story, alerts, ...causes } = await begin()
-  causes.begin('link', ['eu'])
-  expect(await alerts(8)).toEqual([fault])
-  for (const { id } of story.probes.slice(1)) await story.ask('DELETE', `probes/${id}`)
-  for (const probe of story.probes) probe.isOnline = false
-  expect(await alerts(14)).toEqual(uncovered)
-})
+variant(
+  'a fault that was sent as harmless does not cover what follows when the others are retired',
+  async () => {
+    const { story, alerts, ...causes } = await begin()
+    causes.begin('link', ['eu'])
+    expect(await alerts(8)).toEqual([fault])
+    for (const { id } of story.probes.slice(1)) await story.ask('DELETE', `probes/${id}`)
+    for (const probe of story.probes) probe.isOnline = false
+    expect(await alerts(14)).toEqual(uncovered)
+  },
+)
 
-test('nor does a fault that was sent long before the monitors lost their status', async () => {
+variant('nor does a fault that was sent long before the monitors lost their status', async () => {
   const { story, alerts, ...causes } = await begin(['eu', 'us'])
   causes.begin('link', ['eu'])
   expect(await alerts(2)).toEqual([fault])
@@ -214,7 +222,7 @@ test('a message whose cover cannot be read is sent', async () => {
   expect(new Set(await alerts(1))).toEqual(new Set(['operator UNCONFIRMED']))
 })
 
-test("the forward mailbox's fault covers its monitors, and its repair blames no probe", async () => {
+variant("the forward mailbox's fault covers its monitors, and its repair blames no probe", async () => {
   const { story, alerts, ...causes } = await begin()
   await story.admin`update monitors set kind = 'forward' where kind = 'roundtrip'`
   causes.begin('forward_mailbox')
@@ -223,7 +231,7 @@ test("the forward mailbox's fault covers its monitors, and its repair blames no 
   expect(await alerts(8)).toEqual([over])
 })
 
-test('monitors that maintenance has hidden are one BLIND when their cover ends', async () => {
+variant('monitors that maintenance has hidden are one BLIND when their cover ends', async () => {
   const { story, alerts, shared, ...causes } = await begin()
   causes.begin('link')
   expect(await alerts(18)).toEqual([fault])

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { beginSmall } from '../../support/clocked/causes.ts'
 import { toCustomers } from '../../support/clocked/fleet.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -35,19 +36,22 @@ test('probes may return one after another, but those that stay behind are report
   ])
 })
 
-test('a fault is sent again once it costs a quorum, and stays one if the inboxes follow the relays', async () => {
-  const { texts, sides, ...causes } = await begin(['eu', 'us', 'ap', 'sa'], true)
-  const failRelays = (regions: string[]) => {
-    causes.begin('provider', regions)
-    for (const side of sides.values()) side.health = { ...side.health, inbox_ok: true }
-  }
-  failRelays(['eu', 'us'])
-  expect(await texts(10)).toEqual([expect.stringMatching(/FAULT 2 of 4 probes cannot use .* accounts$/)])
-  failRelays(['ap', 'sa'])
-  expect(await texts(22)).toEqual([expect.stringMatching(/FAULT All 4 probes cannot use .* Ack Code/)])
-  causes.begin('provider')
-  expect(await texts(6)).toEqual([])
-})
+variant(
+  'a fault is sent again once it costs a quorum, and stays one if the inboxes follow the relays',
+  async () => {
+    const { texts, sides, ...causes } = await begin(['eu', 'us', 'ap', 'sa'], true)
+    const failRelays = (regions: string[]) => {
+      causes.begin('provider', regions)
+      for (const side of sides.values()) side.health = { ...side.health, inbox_ok: true }
+    }
+    failRelays(['eu', 'us'])
+    expect(await texts(10)).toEqual([expect.stringMatching(/FAULT 2 of 4 probes cannot use .* accounts$/)])
+    failRelays(['ap', 'sa'])
+    expect(await texts(22)).toEqual([expect.stringMatching(/FAULT All 4 probes cannot use .* Ack Code/)])
+    causes.begin('provider')
+    expect(await texts(6)).toEqual([])
+  },
+)
 
 test('new probes get time to connect, and those that never do are not said to have lost anything', async () => {
   const { story, texts, ...causes } = await begin()
@@ -61,7 +65,7 @@ test('new probes get time to connect, and those that never do are not said to ha
   expect(await texts(7)).toContainEqual(expect.stringContaining('FAULT 2 of 3 probes have never connected'))
 })
 
-test('a zone that fails and returns probe by probe is not blamed on the customers', async () => {
+variant('a zone that fails and returns probe by probe is not blamed on the customers', async () => {
   const { alerts, ...causes } = await begin()
   const sent: string[] = []
   for (const change of [

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { byLevel } from '../../support/thorough.ts'
 import { simulateShared } from './run.ts'
 
-const seeds = byLevel({ gate: 8, all: 40 })
+const seeds = byLevel({ gate: 4, all: 40 })
 
 test.each([
   ['Classic', false],
@@ -15,5 +15,5 @@ test.each([
   expect(reports.flatMap(({ violations }) => violations.filter(({ excuse }) => !excuse))).toEqual([])
   expect(
     reports.flatMap(({ outages }) => outages.filter(({ must }) => must !== null)).length,
-  ).toBeGreaterThan(50)
+  ).toBeGreaterThan(6 * seeds)
 })

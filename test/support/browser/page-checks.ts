@@ -29,13 +29,11 @@ export const tooWide = (page: Page) =>
     .map((one) => one.tagName + '.' + one.className)`)
 
 /**
- * Returns the faults. The gate checks a view's width on a phone too, but its accessibility only once. With
+ * Returns the faults. The gate checks only a view's width, because axe needs half a second for each look. With
  * `shot`, screenshots are saved under names that start with it.
  */
 export const checkPage = (page: Page, shot?: string): Promise<string[]> =>
-  isThorough || shot !== undefined
-    ? checkEveryLook(page, shot)
-    : checkLooks(page, ['phone', 'light'], ['light'])
+  isThorough || shot !== undefined ? checkEveryLook(page, shot) : checkLooks(page, ['phone', 'light'], [])
 
 /** For a few views that together have the colors and the layouts of the others. */
 export const checkEveryLook = (page: Page, shot?: string): Promise<string[]> =>

@@ -25,8 +25,8 @@ export async function startSecondProbe() {
   const [provider, dns] = await Promise.all([mailProvider(certificate), dnsServer({})])
   const network = { MAILSCOUT_DNS: dns.address, MAILSCOUT_NTP: 'off', MAILSCOUT_ALLOW_TARGETS: '127.0.0.1' }
   const dataDir = withPreparedDatabase(join(folder.path, 'data'))
-  const served = await startServe({ ...network, DATA_DIR: dataDir })
-  await served.signIn(await served.command('sign-in'))
+  const served = await startServe({ ...network, DATA_DIR: dataDir, MAILSCOUT_BACKUP_KEEP: '0' })
+  await served.signIn()
   const { id, enrolment_token } = (await served.ask('POST', '/v1/probes', { name: 'us', region: 'us' })).body
   const probeDir = join(folder.path, 'us')
   const { logger, lines } = recordingLogger()

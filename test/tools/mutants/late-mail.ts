@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts'
 
 const folder = 'coordinator/core/evaluation'
-const flow = (test: string) => ({ file: 'test/flow/evaluation/late-mail.test.ts', test })
+const flow = (test: string) => ({ file: 'test/flow/evaluation/late-mail.slow.test.ts', test })
 
 export const lateMailMutants: Mutant[] = [
   {

@@ -57,7 +57,6 @@ const labs = [
   ['responder-hosting'],
   ['survival'],
   ['one-host'],
-  ['fleet-relays'],
   ['domains', 'smtp-alerts', 'sms-replies'],
   ['outages'],
   ['install-responder'],

@@ -9,6 +9,7 @@ import {
   readLegs,
   type StampedTest,
 } from '../../../coordinator/core/history/legs.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 const dayStartMs = Date.UTC(2026, 10, 23)
 const hourMs = 3_600_000
@@ -101,7 +102,7 @@ describe('in any world without clock steps', () => {
         })
         return held && legsHeld && clock.step_ms === null
       }),
-      { numRuns: 10_000, seed: 20_261_123 },
+      { numRuns: byLevel({ gate: 2000, all: 10_000 }), seed: 20_261_123 },
     )
   })
 })

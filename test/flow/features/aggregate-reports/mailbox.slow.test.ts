@@ -29,6 +29,7 @@ import {
 } from '../../../support/servers/dovecot.ts'
 import { maildirOf } from '../../../support/servers/maildir.ts'
 import { type TokenEndpoint, tokenEndpoint } from '../../../support/servers/token-endpoint.ts'
+import { variant } from '../../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
 const path = '/v1/settings/report-mailbox'
@@ -128,25 +129,28 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect((await api.summary()).messages).toBe(2)
   })
 
-  test('reading shows its progress, resumes after a crash, and gets past a message that kills workers', async () => {
-    await using api = await startReportsApi()
-    const maildir = await setUp(api)
-    for (let id = 1; id <= 300; id++) maildir.deliver(mail(id))
-    const crashing = withWorkers(api, ({ fetched }) => {
-      if (fetched.some(({ uid }) => uid === 300)) throw new MailscoutError('NOT_READY', 'stopping')
-    })
-    await expect(api.readMailbox(crashing)).rejects.toThrow('stopping')
-    expect((await api.operator('GET', path)).body.reading).toMatchObject({
-      messages: 300,
-      messages_read: 250,
-    })
-    const dying = withWorkers(api, ({ fetched }) => {
-      if (fetched.some(({ uid, bytes }) => uid === 270 && bytes))
-        throw new MailscoutError('RESOURCE_LIMIT', '')
-    })
-    expect(await api.readMailbox(dying)).toMatchObject({ messages_read: 300, reports: 299, duplicates: 0 })
-    expect(await skippedIn(api)).toMatchObject([{ uid: 270, code: 'too_large' }])
-  })
+  variant(
+    'reading shows its progress, resumes after a crash, and gets past a message that kills workers',
+    async () => {
+      await using api = await startReportsApi()
+      const maildir = await setUp(api)
+      for (let id = 1; id <= 300; id++) maildir.deliver(mail(id))
+      const crashing = withWorkers(api, ({ fetched }) => {
+        if (fetched.some(({ uid }) => uid === 300)) throw new MailscoutError('NOT_READY', 'stopping')
+      })
+      await expect(api.readMailbox(crashing)).rejects.toThrow('stopping')
+      expect((await api.operator('GET', path)).body.reading).toMatchObject({
+        messages: 300,
+        messages_read: 250,
+      })
+      const dying = withWorkers(api, ({ fetched }) => {
+        if (fetched.some(({ uid, bytes }) => uid === 270 && bytes))
+          throw new MailscoutError('RESOURCE_LIMIT', '')
+      })
+      expect(await api.readMailbox(dying)).toMatchObject({ messages_read: 300, reports: 299, duplicates: 0 })
+      expect(await skippedIn(api)).toMatchObject([{ uid: 270, code: 'too_large' }])
+    },
+  )
 
   test('a reading of the old mailbox stores nothing once the operator has set another', async () => {
     await using api = await startReportsApi()
@@ -232,7 +236,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect([await warnings(), await sent()]).toEqual([[], ['warning', 'warning_cleared']])
   })
 
-  test('old failures open no warning, and lasting TLS failures do', async () => {
+  variant('old failures open no warning, and lasting TLS failures do', async () => {
     await using api = await startReportsApi()
     const { report, warnings } = await watchedDomain(api)
     for (const ago of [24, 23, 22, 21]) report(ago, [invoicer(20, ago === 21 ? 'fail' : 'pass')])
@@ -242,32 +246,37 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect(await warnings()).toEqual([expect.stringMatching(/80 of 200.*mx.acme.example has an expired/)])
   })
 
-  test('reports have stopped only if the mailbox works, and if it is not silent for everybody', async () => {
-    await using api = await startReportsApi()
-    const { report, warnings } = await watchedDomain(api)
-    for (let ago = 16; ago > 6; ago--) report(ago, [server(5)])
-    await api.readMailbox()
-    await api.customer('Other')
-    const readiness = async () =>
-      (await api.operator('GET', '/v1/readiness')).body.items.find(({ id }: Json) => id === 'report_mailbox')
-    expect([await warnings(), (await readiness()).finding]).toEqual([
-      [],
-      expect.stringContaining('No report has'),
-    ])
+  variant(
+    'reports have stopped only if the mailbox works, and if it is not silent for everybody',
+    async () => {
+      await using api = await startReportsApi()
+      const { report, warnings } = await watchedDomain(api)
+      for (let ago = 16; ago > 6; ago--) report(ago, [server(5)])
+      await api.readMailbox()
+      await api.customer('Other')
+      const readiness = async () =>
+        (await api.operator('GET', '/v1/readiness')).body.items.find(
+          ({ id }: Json) => id === 'report_mailbox',
+        )
+      expect([await warnings(), (await readiness()).finding]).toEqual([
+        [],
+        expect.stringContaining('No report has'),
+      ])
 
-    await api.admin`update report_mailbox set last_report_at = now(), read_at = now() - interval '5 days'`
-    await dovecot.stop()
-    expect(await warnings().finally(dovecot.start)).toEqual([])
-    await api.admin`update report_mailbox set failing_since = failing_since - interval '1 hour'`
-    expect(await readiness()).toMatchObject({
-      status: 'warning',
-      finding: expect.stringContaining('cannot be read'),
-    })
+      await api.admin`update report_mailbox set last_report_at = now(), read_at = now() - interval '5 days'`
+      await dovecot.stop()
+      expect(await warnings().finally(dovecot.start)).toEqual([])
+      await api.admin`update report_mailbox set failing_since = failing_since - interval '1 hour'`
+      expect(await readiness()).toMatchObject({
+        status: 'warning',
+        finding: expect.stringContaining('cannot be read'),
+      })
 
-    expect(await warnings()).toEqual([expect.stringContaining('No DMARC report for acme.example')])
-    report(1, [server(5)])
-    expect([await warnings(), (await readiness()).status]).toEqual([[], 'ok'])
-  })
+      expect(await warnings()).toEqual([expect.stringContaining('No DMARC report for acme.example')])
+      report(1, [server(5)])
+      expect([await warnings(), (await readiness()).status]).toEqual([[], 'ok'])
+    },
+  )
 
   test("a domain's records name the plain address for one customer, and its own for several", async () => {
     await using api = await startReportsApi()

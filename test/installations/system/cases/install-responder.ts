@@ -4,15 +4,16 @@
  */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { firstInGate } from '../../../support/thorough.ts'
 import { Box, genuineMail } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 
 /** The scenario, the guide that it follows, and the packages that it needs besides Postfix and Dovecot. */
 const systems = [
   ['postfix', 'postfix'],
-  ['postfix-virtual', 'postfix'],
-  ['postfix-without-node', 'postfix'],
   ['exim', 'exim', 'exim4-daemon-light'],
+  ['postfix-without-node', 'postfix'],
+  ['postfix-virtual', 'postfix'],
   ['sendmail', 'sendmail', 'sendmail'],
   ['opensmtpd', 'opensmtpd', 'opensmtpd'],
   ['sieve', 'sieve', 'dovecot-sieve', 'dovecot-lmtpd'],
@@ -33,7 +34,7 @@ uninstalled: 2 test mails in the mailbox
 `
 
 describe('the responder, installed with the commands from its guide', { concurrency: 3 }, () => {
-  for (const [kind, system, ...packages] of systems)
+  for (const [kind, system, ...packages] of firstInGate(3, systems))
     test(`on ${kind}`, async () => {
       const box = new Box(useLab(), kind)
       if (packages.length > 0) await box.download(packages)

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { root } from '../../../support/responder/mails.ts'
-import { byLevel, isThorough } from '../../../support/thorough.ts'
+import { byLevel, firstInGate } from '../../../support/thorough.ts'
 import { Box, genuineMail } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 
@@ -98,17 +98,12 @@ uninstalled: status 0, 0 changes
 const scenarios = [
   ['Postfix', 'hosting-postfix.sh', 'cjs', onPostfix],
   ['Exim, configured in many files', 'hosting-exim.sh', 'true', onExim, 'exim4-daemon-light'],
-] as const
-const variants = [
   ['Postfix, without Node.js', 'hosting-postfix.sh', 'sh', onPostfix],
   ['Exim, configured in one file', 'hosting-exim.sh', 'false', onExim, 'exim4-daemon-light'],
 ] as const
 
 describe('the responder on a hosting server', { concurrency: 2 }, () => {
-  for (const [name, script, variant, expected, ...packages] of [
-    ...scenarios,
-    ...(isThorough ? variants : []),
-  ])
+  for (const [name, script, variant, expected, ...packages] of firstInGate(1, scenarios))
     test(name, async () => {
       const box = new Box(useLab(), `hosting-${variant}`)
       if (packages.length > 0) await box.download(packages)

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { checkout } from '../../../support/checkout.ts'
+import { isThorough } from '../../../support/thorough.ts'
 import { Api } from './api.ts'
 import { HttpClient } from './http.ts'
 import type { Lab } from './lab.ts'
@@ -32,6 +33,8 @@ export async function startCenter(lab: Surroundings, command: 'coordinator' | 's
   const key = randomBytes(32).toString('base64url')
   const env = {
     ...(command === 'serve' && probeSettings(lab)),
+    // A backup at the start costs as much as the start. The gate has one in each lab of `serve`.
+    ...(command === 'coordinator' && !isThorough && { MAILSCOUT_BACKUP_KEEP: '0' }),
     PORT: String(port),
     DATA_DIR: join(lab.directory, `${name}-data`),
     MAILSCOUT_OPERATOR_KEY: key,

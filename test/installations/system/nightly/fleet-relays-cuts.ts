@@ -1,4 +1,4 @@
-/** The gate cuts something at every location at once. This cuts one thing at a time. */
+/** fleet-relays.ts cuts something at every location at once. This cuts one thing at a time. */
 import { testFleet, twoRelays } from '../lab/fleet-tests.ts'
 
 testFleet(twoRelays, [

@@ -1,6 +1,7 @@
 /** A failure of the operator's account is retried, blames no recipient, and opens one fault. */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
 import { newPhone, startAccounts } from '../../support/notifications/operator-accounts.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 const accounts = await startAccounts()
 const { api, chats, mail, sent, outage, retry, report, faults, countedFailures, twilioRejects } = accounts
@@ -14,10 +15,12 @@ const sms = (address = newPhone()) => ({ kind: 'sms', address })
 describe('e-mail', () => {
   const toAnn = { kind: 'email', address: 'ann@example.org' }
 
-  test.each([
-    ['550 5.4.5 Daily user sending limit exceeded.', /sending limit/],
-    ['554 5.2.252 SendAsDenied; scout not allowed to send as alerts', /Send As/],
-  ])('%s is retried, and is one fault until it works again', async (response, remedy) => {
+  test.each(
+    firstInGate(1, [
+      ['550 5.4.5 Daily user sending limit exceeded.', /sending limit/],
+      ['554 5.2.252 SendAsDenied; scout not allowed to send as alerts', /Send As/],
+    ]),
+  )('%s is retried, and is one fault until it works again', async (response, remedy) => {
     mail.rejection = { stage: 'data', response }
     await outage(toAnn)
     await outage({ kind: 'email', address: 'bo@example.org' })
@@ -58,11 +61,13 @@ describe('e-mail', () => {
 })
 
 describe('calls', () => {
-  test.each([
-    [21210, 400],
-    [21216, 400],
-    [20003, 401],
-  ])("Twilio's %d is retried, and is one fault until a call starts", async (code, status) => {
+  test.each(
+    firstInGate(1, [
+      [21210, 400],
+      [21216, 400],
+      [20003, 401],
+    ]),
+  )("Twilio's %d is retried, and is one fault until a call starts", async (code, status) => {
     twilioRejects(code, status)
     const { monitor } = await outage({ kind: 'voice', address: newPhone() })
     expect(await monitor.pages()).toMatchObject([{ state: 'pending' }])
@@ -109,11 +114,13 @@ describe('ntfy', () => {
 })
 
 describe('SMS receipts', () => {
-  test.each([
-    [30002, /suspended/],
-    [30007, /Links in messages/],
-    [21703, /sender/],
-  ])('%d is a fault of the gateway, and the SMS is sent again', async (code, remedy) => {
+  test.each(
+    firstInGate(1, [
+      [30002, /suspended/],
+      [30007, /Links in messages/],
+      [21703, /sender/],
+    ]),
+  )('%d is a fault of the gateway, and the SMS is sent again', async (code, remedy) => {
     const phone = sms()
     await outage(phone)
     await report(phone.address, undelivered(code))
@@ -135,7 +142,7 @@ describe('SMS receipts', () => {
     expect([await faults(), await countedFailures()]).toEqual([[containing(/Gateway twilio/)], 2])
   })
 
-  test.each([30005, 30006, 21610])('%d never counts against the gateway', async (code) => {
+  test.each(firstInGate(1, [30005, 30006, 21610]))('%d never counts against the gateway', async (code) => {
     for (const _ of [1, 2, 3]) await fail(code)
     expect(await faults()).toEqual([])
   })

@@ -20,6 +20,7 @@ import {
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { server, watchService, withQuota } from '../../support/samples/warnings.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { variant } from '../../support/variant.ts'
 import { beginProblem, endProblem } from '../../support/warnings/problems.ts'
 import { WarningStory } from '../../support/warnings/story.ts'
 
@@ -158,7 +159,7 @@ describe('the end of an outage', () => {
     await rotateSecrets(api.database, secretKeysOf('key of the tests', 'new key')())
   })
 
-  test('can still be sent after a backup is restored', async () => {
+  variant('can still be sent after a backup is restored', async () => {
     await deleteCustomer(await duringOutage())
     const restored = await freshDatabase()
     onTestFinished(() => restored.drop())
@@ -311,7 +312,7 @@ describe('the end of a warning', () => {
     expect(await api.admin`select from secrets`).toHaveLength(0)
   })
 
-  test("about a deleted customer's server or destination is sent too", async () => {
+  variant("about a deleted customer's server or destination is sent too", async () => {
     const story = await WarningStory.begin()
     const [alice] = (await story.ask('GET', 'contacts')).data
     const { pagerduty, slack } = story.providers.methods

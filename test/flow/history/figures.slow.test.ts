@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { beginRecord } from '../../support/clocked/record.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -128,22 +129,25 @@ test('the time after a pause is not up if its first test fails', async () => {
   expect([messages.at(-1), html]).toEqual(Array(2).fill(expect.stringContaining(' min or longer')))
 })
 
-test('an unconfirmed outage that a pause has closed keeps its end when the monitor is resumed', async () => {
-  const { story, server, id, read } = await beginRecord(host, ['eu', 'us'])
-  for (const probe of story.probes.slice(1)) probe.isOnline = false
-  await story.pass(10, 5)
-  server.isUp = false
-  await story.pass(14, 2)
-  await story.ask('POST', `monitors/${id}/pause`, {})
-  await story.pass(60, 30)
-  const before = await read()
-  server.isUp = true
-  await story.ask('POST', `monitors/${id}/resume`, {})
-  await story.pass(4, 2)
-  const { report, status } = await read()
-  expect(before.report.incidents).toMatchObject([{ closed: true }])
-  expect([report.incidents, status.incidents]).toEqual([before.report.incidents, before.status.incidents])
-})
+variant(
+  'an unconfirmed outage that a pause has closed keeps its end when the monitor is resumed',
+  async () => {
+    const { story, server, id, read } = await beginRecord(host, ['eu', 'us'])
+    for (const probe of story.probes.slice(1)) probe.isOnline = false
+    await story.pass(10, 5)
+    server.isUp = false
+    await story.pass(14, 2)
+    await story.ask('POST', `monitors/${id}/pause`, {})
+    await story.pass(60, 30)
+    const before = await read()
+    server.isUp = true
+    await story.ask('POST', `monitors/${id}/resume`, {})
+    await story.pass(4, 2)
+    const { report, status } = await read()
+    expect(before.report.incidents).toMatchObject([{ closed: true }])
+    expect([report.incidents, status.incidents]).toEqual([before.report.incidents, before.status.incidents])
+  },
+)
 
 test('a report names the domains of its time, and the billing table the external id', async () => {
   const { story, server, id, read } = await beginRecord(host, ['eu'])

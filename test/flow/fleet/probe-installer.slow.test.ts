@@ -12,6 +12,7 @@ import { everyRow } from '../../support/database/database.ts'
 import { builtProbe } from '../../support/probe/archive.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { frontProxy, proxyAnswers } from '../../support/servers/front-proxy.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 const built = await builtProbe()
 const directory = temporaryDirectory()
@@ -122,7 +123,7 @@ describe.skipIf(process.platform !== 'linux')('on Linux', () => {
     expect(output).not.toContain('it ran')
   })
 
-  describe.each(['curl', 'wget'])('with %s, behind a proxy', (program) => {
+  describe.each(firstInGate(1, ['curl', 'wget']))('with %s, behind a proxy', (program) => {
     /** Hides curl from `command -v`, in the command's own shell. */
     const withProgram = (command: string) =>
       program === 'curl'
