@@ -164,8 +164,6 @@ describe('services', () => {
       })
     }
     for (const kind of ['imap', 'pop3'] as const) {
-      // Monitored only briefly, because changing Dovecot's settings disconnects clients that are waiting to
-      // log in.
       test(`${kind}-late: it lets people wait at the login`, async () => {
         const target = accountTarget(kind, 'late', sites.hostname('accounts'), password)
         const watched = await mailscout.watchService(`${kind}-late`, sites.mailHost, { kind, target })

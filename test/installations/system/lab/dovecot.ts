@@ -3,9 +3,9 @@
  * further settings say.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import type { MailHost } from './mail-host.ts'
-import { awaitPort, mustRunInside, type Program, type Programs } from './processes.ts'
+import { mustRunInside, type Program, type Programs } from './processes.ts'
 
 export class Dovecot {
   readonly #program: Program
@@ -14,7 +14,7 @@ export class Dovecot {
   readonly #file: string
   readonly #settings: string
 
-  constructor(programs: Programs, mailHost: MailHost, directory: string) {
+  constructor(programs: Programs, mailHost: MailHost, directory: string, name = mailHost.host.name) {
     mkdirSync(directory, { recursive: true })
     this.#mailHost = mailHost
     this.#passwords = join(directory, 'passwords')
@@ -23,7 +23,7 @@ export class Dovecot {
     this.#settings = dovecotConfiguration(directory, this.#passwords, mailHost.certificateFile)
     writeFileSync(this.#file, this.#settings)
     this.#program = programs.prepare({
-      name: `dovecot-${mailHost.host.name}`,
+      name: `dovecot-${name}`,
       at: mailHost.host,
       command: ['/usr/sbin/dovecot', '-F', '-c', this.#file],
     })
@@ -46,30 +46,8 @@ export class Dovecot {
   }
 
   async start(): Promise<void> {
-    this.#program.start()
-    await awaitPort(this.#mailHost.host, 993)
-  }
-
-  /**
-   * Starts a second Dovecot that only checks these passwords, and returns its socket for Postfix. `configure`
-   * restarts the first one's authentication, and Postfix would lose the logins that it has begun.
-   */
-  async startSaslServer(programs: Programs): Promise<string> {
-    const directory = join(dirname(this.#file), 'sasl')
-    mkdirSync(directory)
-    const [file, socket] = [join(directory, 'dovecot.conf'), join(directory, 'run/auth-for-postfix')]
-    const settings = `protocols = none
-service auth {
-  unix_listener ${basename(socket)} {
-    mode = 0666
-  }
-}
-`
-    const { host, certificateFile } = this.#mailHost
-    writeFileSync(file, dovecotConfiguration(directory, this.#passwords, certificateFile) + settings)
-    const command = ['/usr/sbin/dovecot', '-F', '-c', file]
-    await programs.start({ name: `dovecot-sasl-${host.name}`, at: host, command }).awaitLog(/starting up/)
-    return socket
+    // It writes this line once it listens.
+    await this.#program.start().awaitLog(/starting up/)
   }
 
   log(): string {

@@ -49,14 +49,18 @@ export class MailServices {
   readonly mailHost: MailHost
   readonly #lab: Lab
   readonly #directory: string
+  /** Serves the sites without logins, and is reloaded to make them fail. */
   readonly #dovecot: Dovecot
+  /** Serves `accounts`, and Postfix's logins. It is never reloaded, which would break logins under way. */
+  readonly #accounts: Dovecot
   readonly #sites: Readonly<Record<Trouble, Site>>
 
   private constructor(lab: Lab, mailHost: MailHost, sites: readonly Site[]) {
     this.#lab = lab
     this.mailHost = mailHost
-    this.#directory = join(lab.directory, 'services-dovecot')
-    this.#dovecot = new Dovecot(lab.programs, mailHost, this.#directory)
+    this.#directory = join(lab.directory, 'accounts-dovecot')
+    this.#dovecot = new Dovecot(lab.programs, mailHost, join(lab.directory, 'services-dovecot'))
+    this.#accounts = new Dovecot(lab.programs, mailHost, this.#directory, 'accounts')
     this.#sites = Object.fromEntries(troubles.map((trouble, at) => [trouble, sites[at]])) as Record<
       Trouble,
       Site
@@ -83,7 +87,7 @@ export class MailServices {
     const started = new MailServices(lab, mailHost, sites)
     for (const user of accounts) {
       mailHost.addUser(user)
-      started.#dovecot.setPassword(user, password)
+      started.#accounts.setPassword(user, password)
     }
     writeFileSync(
       started.#afterLogin,
@@ -92,7 +96,11 @@ export class MailServices {
         mode: 0o755,
       },
     )
-    const socket = await started.#dovecot.startSaslServer(lab.programs)
+    await started.#accounts.configure(
+      loginSettings(started.#afterLogin) + listeners([started.#sites.accounts]),
+    )
+    await started.#accounts.start()
+    const socket = join(started.#directory, 'run/auth-for-postfix')
     const login = ['smtpd_sasl_type=dovecot', `smtpd_sasl_path=${socket}`, 'smtpd_sasl_auth_enable=yes']
     await mustRunInside(mailHost.host, ['postconf', ...login])
     await started.#configure({})
@@ -111,7 +119,7 @@ export class MailServices {
     const { expired, hanging, cut, neighbour } = this.#sites
     for (const service of services) network.faults.dropLonger(60, hanging, ports[service])
     network.faults.cut(this.#lab.host('eu'), cut)
-    this.#dovecot.setPassword('locked', changedPassword)
+    this.#accounts.setPassword('locked', changedPassword)
     this.mailHost.refuse('452 4.2.2 Mailbox full', 'full')
     for (let i = 0; i < mails; i++)
       this.mailHost.writeFor(
@@ -130,7 +138,7 @@ export class MailServices {
   }
 
   setPassword(user: Account, text: string): void {
-    this.#dovecot.setPassword(user, text)
+    this.#accounts.setPassword(user, text)
   }
 
   /** Ends every failure. The changed password stays. */
@@ -146,10 +154,8 @@ export class MailServices {
 
   async #configure(faults: Partial<Record<Trouble, Fault>>): Promise<void> {
     const sites = troubles.map((trouble) => ({ ...this.#sites[trouble], ...faults[trouble] }))
-    await Promise.all([
-      this.#configurePostfix(sites),
-      this.#dovecot.configure(dovecotSettings(sites, this.#afterLogin)),
-    ])
+    const withoutLogins = sites.filter(({ address }) => address !== this.#sites.accounts.address)
+    await Promise.all([this.#configurePostfix(sites), this.#dovecot.configure(listeners(withoutLogins))])
   }
 
   /** The program that Dovecot runs between a login and its response. */
@@ -183,7 +189,7 @@ export class MailServices {
   }
 }
 
-function dovecotSettings(sites: readonly (Site & Fault)[], afterLogin: string): string {
+function listeners(sites: readonly (Site & Fault)[]): string {
   const listening = sites.filter(({ stopped }) => !stopped).map(({ address }) => address)
   // One process for many connections, because many monitors connect at once.
   const listener = (service: 'imap' | 'pop3') => `service ${service}-login {
@@ -192,9 +198,9 @@ function dovecotSettings(sites: readonly (Site & Fault)[], afterLogin: string): 
     address = ${listening.join(' ')}
     port = ${ports[service]}
   }
-}
-service ${service} {
-  executable = ${service} after-login
+  inet_listener ${service}s {
+    port = 0
+  }
 }
 `
   const site = ({ address, certificateFile, rsaFile, withoutTls }: Site & Fault) => `local ${address} {
@@ -205,7 +211,12 @@ ${rsaFile ? `  ssl_alt_cert = <${rsaFile}\n  ssl_alt_key = <${rsaFile}` : ''}
 }
 `
   return `protocols = imap pop3
-mail_plugins = quota
+# A reload lets open sessions end.
+shutdown_clients = no
+${listener('imap')}${listener('pop3')}${sites.map(site).join('')}`
+}
+
+const loginSettings = (afterLogin: string): string => `mail_plugins = quota
 protocol imap {
   mail_plugins = quota imap_quota
 }
@@ -219,5 +230,15 @@ service after-login {
   unix_listener after-login {
   }
 }
-${listener('imap')}${listener('pop3')}${sites.map(site).join('')}`
+service imap {
+  executable = imap after-login
 }
+service pop3 {
+  executable = pop3 after-login
+}
+service auth {
+  unix_listener auth-for-postfix {
+    mode = 0666
+  }
+}
+`
