@@ -1,7 +1,7 @@
 /** Upgrades one release to this checkout, part by part. main.ts runs it in namespaces of its own. */
 
 import assert from 'node:assert/strict'
-import { globSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { isTooOld } from '../../../common/wire/versions.ts'
@@ -20,6 +20,8 @@ const [version, folder] = process.argv.slice(2) as [Version, string]
 const old = folderOf(version)
 const current = join(import.meta.dirname, '../../..')
 const isRefused = isTooOld(`${version}.0`)
+const migrationsOf = (root: string) => readdirSync(join(root, 'coordinator/store/migrations')).length
+const isMigrated = migrationsOf(old) < migrationsOf(current)
 const dataDir = join(folder, 'coordinator')
 const backups =
   version === '0.1'
@@ -135,11 +137,13 @@ for (const kind of backups)
 
 // Version 0.1 has no restore command.
 if (version !== '0.1')
-  step('the release restores the backup that preceded the migrations, and runs on it', async () => {
-    const [file = '', ...others] = globSync(join(dataDir, 'backups/before-upgrade-*'))
-    assert.deepEqual(others, [])
-    const DATA_DIR = join(folder, 'rolled-back')
-    await installation.command(old, ['restore', file], { DATA_DIR, ...passphrase(automaticKind) })
+  step('after a roll-back, the release runs again', async () => {
+    const saved = globSync(join(dataDir, 'backups/before-upgrade-*'))
+    assert.equal(saved.length, isMigrated ? 1 : 0)
+    // Without migrations, it needs no backup.
+    const DATA_DIR = isMigrated ? join(folder, 'rolled-back') : dataDir
+    for (const file of saved)
+      await installation.command(old, ['restore', file], { DATA_DIR, ...passphrase(automaticKind) })
     await startOn(old, `${version}.0`, DATA_DIR)
     if (isRefused) return
     await everyLocationReports(monitorId, 'ok')
