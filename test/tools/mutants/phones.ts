@@ -1,7 +1,7 @@
 /** Mutations of the handling of responses from a phone. */
 import type { Mutant } from './mutant.ts'
 
-const phones = 'test/flow/notifications/phone-page.test.ts'
+const phones = 'test/flow/notifications/phone-page.slow.test.ts'
 
 export const phoneMutants: Mutant[] = [
   {
@@ -52,7 +52,7 @@ export const phoneMutants: Mutant[] = [
     replace: 'waiting.length > 0',
     why: 'An "ok" to a drill must not acknowledge an outage.',
     caughtBy: {
-      file: 'test/flow/alerting/drills.test.ts',
+      file: 'test/flow/alerting/drills.slow.test.ts',
       test: 'a real outage during a drill > alerts as always, and neither answer counts for the other',
     },
   },

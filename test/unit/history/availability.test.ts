@@ -7,6 +7,7 @@ import { availability } from '../../../coordinator/core/history/availability.ts'
 import type { Incident } from '../../../coordinator/core/history/downtimes.ts'
 import { outageBounds } from '../../../coordinator/core/history/outage.ts'
 import { isTelling } from '../../../coordinator/core/text/uptime.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 const minute = 60_000
 const min = (minutes: number | null): number | null => (minutes === null ? null : minutes * minute)
@@ -256,7 +257,7 @@ describe('availability', () => {
     expect([down_min_ms / minute, down_max_ms / minute, outages, brief_failures, leftOut]).toEqual(expected)
   })
 
-  test.each(['down', 'unconfirmed', 'one long'])('thousands of failures add up: %s', (kind) => {
+  test.each(firstInGate(1, ['down', 'unconfirmed', 'one long']))('thousands of failures add up: %s', (kind) => {
     const starts = Array.from({ length: 20_000 }, (_, index) => index * 20)
     const short = (at: number) =>
       incident({

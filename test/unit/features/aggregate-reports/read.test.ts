@@ -19,6 +19,7 @@ import {
   tlsJson,
 } from '../../../support/samples/aggregate-reports.ts'
 import { type DnsTable, tableDns } from '../../../support/servers/table-dns.ts'
+import { byLevel } from '../../../support/thorough.ts'
 
 type File = string | Uint8Array
 
@@ -135,7 +136,7 @@ test('a report that is cut anywhere is refused, never read in part', async () =>
       const code = length > 60 ? 'truncated' : expect.any(String)
       expect(await read(file.subarray(0, length))).toMatchObject([{ refusal: { code } }])
     }),
-    { numRuns: 300 },
+    { numRuns: byLevel({ gate: 100, all: 300 }) },
   )
 })
 
@@ -152,7 +153,7 @@ test('changed bytes give a report that can be stored, or a refusal', async () =>
         if (report) expect(dayOf(report)).toMatch(/^\d{4}-\d\d-\d\d$/)
       }
     }),
-    { numRuns: 300 },
+    { numRuns: byLevel({ gate: 100, all: 300 }) },
   )
 })
 
