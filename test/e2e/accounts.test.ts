@@ -127,7 +127,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await see(phone, 'Password changed')
   })
 
-  test('resets a forgotten password with a link from the host, which the audit log shows', async () => {
+  variant('resets a forgotten password with a link from the host, which the audit log shows', async () => {
     const page = await open(`#link=${await createSignInLink(api.database.system, systemRuntime)}`)
     await press(page, 'Sign in')
     await signedIn(page)

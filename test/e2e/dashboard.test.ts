@@ -151,7 +151,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('Test started.')
   })
 
-  it('leads from an unknown test address to the responder, until a test has passed', async () => {
+  variant('leads from an unknown test address to the responder, until a test has passed', async () => {
     await scene.fail(own.roundTrip, failures.unknown)
     await open(`monitors/${own.roundTrip.id}`)
     await path().toContain('Relay Passed, DNS Passed, MX Fails here, Queue Not reached')
@@ -201,7 +201,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('Test started.')
   })
 
-  it('has the tests, the people alerted and the responder behind tabs', async () => {
+  variant('has the tests, the people alerted and the responder behind tabs', async () => {
     await unpackResults(api.admin)
     await api.admin`update full_results set stamp_at = stamp_at + interval '94 s', detail = detail || '{"clock_error_ms": 2}'`
     await open(`monitors/${own.roundTrip.id}?tab=tests`)
@@ -250,7 +250,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await headline('Submission mail.example.com')
   })
 
-  it('warns that nobody would be alerted, and shows a warning until it clears', async () => {
+  variant('warns that nobody would be alerted, and shows a warning until it clears', async () => {
     const { id, customer_id } = own.imap
     await open()
     await scene.send('PATCH', `/monitors/${id}`, { escalation_policy_id: null })

@@ -7,6 +7,7 @@ import { Person } from '../support/browser/person.ts'
 import { type Host, startHost } from '../support/clocked/host.ts'
 import { beginWithRegions } from '../support/clocked/regions.ts'
 import type { Json } from '../support/coordinator/api.ts'
+import { variant } from '../support/variant.ts'
 
 const byHand = { period_s: 60, open_period_s: 60, timeout_s: 30, slow_s: 20, retest_wait_s: 5 }
 
@@ -130,7 +131,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     )
   })
 
-  test('nights go to another person', async () => {
+  variant('nights go to another person', async () => {
     await ann.press('Edit policy')
     await ann.field('Alert somebody else at night').check()
     await ann.press('Save')
@@ -152,7 +153,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     expect(await nights.innerText()).toMatch(/\nBob\s.*\+61491570157/s)
   })
 
-  test('edits of a schedule outlast an override, which is entered in its time zone', async () => {
+  variant('edits of a schedule outlast an override, which is entered in its time zone', async () => {
     const path = `schedules/${(await policy()).steps[0].schedule_ids[1]}`
     const schedule = () => scene.story.ask('GET', path)
     const { customer_id } = await scene.story.ask('PATCH', path, { time_zone: 'Asia/Tokyo' })

@@ -23,6 +23,7 @@ import { dnsServer } from '../support/servers/dns-server.ts'
 import { whyNoDovecot } from '../support/servers/dovecot.ts'
 import { mailProvider } from '../support/servers/mail-provider.ts'
 import { tokenEndpoint } from '../support/servers/token-endpoint.ts'
+import { isThorough } from '../support/thorough.ts'
 
 describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
   const certificate = makeCertificate('localhost')
@@ -157,84 +158,89 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     }
   })
 
-  test.skipIf(certificate === undefined || whyNoDovecot())(
-    'uses one OAuth account for both, and completes the checks of a domain',
-    async () => {
-      const endpoint = await tokenEndpoint('microsoft', 'scout@provider.example')
-      onTestFinished(endpoint.close)
-      const provider = await mailProvider(certificate ?? { key: '', cert: '' }, { ...endpoint, folder })
-      onTestFinished(provider.close)
-      const account = provider.account('scout@provider.example')
-      await edit('Account for test messages')
-      await page.getByLabel('Login method').selectOption('oauth')
-      const typed = {
-        'E-mail address': account.address,
-        'Token URL': endpoint.tokenUrl,
-        'Client ID': 'scout',
-        'Client secret': 'mistyped',
-        'Refresh token (optional)': 'entered',
-        'Scope (optional)': 'offline_access',
-        'SMTP server': `127.0.0.1:${account.smtp.port}`,
-        'IMAP server': `127.0.0.1:${account.imap.port}`,
-      }
-      for (const [label, text] of Object.entries(typed)) await field(label).fill(text)
-      await button('Test and save').click()
-      await see('AADSTS7000215')
-      await look('oauth-account')
-      await field('Client secret').fill('let+me/in~')
-      await button('Test and save').click()
-      await see('The account works and is saved.')
-      await edit('Account for alert e-mails')
-      await look('alert-account')
-      await button('Save').click()
-      await see('Changes apply at once')
-      const methods = [{ kind: 'email', address: account.address }]
-      const { body: contact } = await served.ask('POST', '/v1/contacts', { customer_id, name: 'Bo', methods })
-      const sent = await served.ask('POST', '/v1/test-messages', {
-        contact_id: contact.id,
-        method_id: contact.methods[0].id,
-      })
-      expect(sent.body.outcome).toBe('accepted')
-      await open(`contacts/${contact.id}`)
-      await field('Send a test alert every month').check()
-      await look('monthly-test')
-      await button('Save').click()
-      await expect
-        .poll(() => get(`/contacts/${contact.id}`))
-        .toMatchObject({ methods: [{ monthly_test: true }] })
+  if (isThorough)
+    test.skipIf(certificate === undefined || whyNoDovecot())(
+      'uses one OAuth account for both, and completes the checks of a domain',
+      async () => {
+        const endpoint = await tokenEndpoint('microsoft', 'scout@provider.example')
+        onTestFinished(endpoint.close)
+        const provider = await mailProvider(certificate ?? { key: '', cert: '' }, { ...endpoint, folder })
+        onTestFinished(provider.close)
+        const account = provider.account('scout@provider.example')
+        await edit('Account for test messages')
+        await page.getByLabel('Login method').selectOption('oauth')
+        const typed = {
+          'E-mail address': account.address,
+          'Token URL': endpoint.tokenUrl,
+          'Client ID': 'scout',
+          'Client secret': 'mistyped',
+          'Refresh token (optional)': 'entered',
+          'Scope (optional)': 'offline_access',
+          'SMTP server': `127.0.0.1:${account.smtp.port}`,
+          'IMAP server': `127.0.0.1:${account.imap.port}`,
+        }
+        for (const [label, text] of Object.entries(typed)) await field(label).fill(text)
+        await button('Test and save').click()
+        await see('AADSTS7000215')
+        await look('oauth-account')
+        await field('Client secret').fill('let+me/in~')
+        await button('Test and save').click()
+        await see('The account works and is saved.')
+        await edit('Account for alert e-mails')
+        await look('alert-account')
+        await button('Save').click()
+        await see('Changes apply at once')
+        const methods = [{ kind: 'email', address: account.address }]
+        const { body: contact } = await served.ask('POST', '/v1/contacts', {
+          customer_id,
+          name: 'Bo',
+          methods,
+        })
+        const sent = await served.ask('POST', '/v1/test-messages', {
+          contact_id: contact.id,
+          method_id: contact.methods[0].id,
+        })
+        expect(sent.body.outcome).toBe('accepted')
+        await open(`contacts/${contact.id}`)
+        await field('Send a test alert every month').check()
+        await look('monthly-test')
+        await button('Save').click()
+        await expect
+          .poll(() => get(`/contacts/${contact.id}`))
+          .toMatchObject({ methods: [{ monthly_test: true }] })
 
-      await expect
-        .poll(() => get('/probes'))
-        .toMatchObject({ data: [{ state: 'connected', return_address: account.address }] })
-      // The probe logs in too, and shares the token of the second test with the alert e-mail.
-      await expect.poll(() => provider.dovecot.log().match(/Login: .*XOAUTH2/g)).toHaveLength(2)
-      expect(endpoint.asked).toHaveLength(2)
-      const monitor = {
-        customer_id,
-        name: 'Mail',
-        kind: 'roundtrip',
-        target: { address: 'scout@acme.example' },
-      }
-      await open(`monitors/${(await served.ask('POST', '/v1/monitors', monitor)).body.id}/install`)
-      await see('which other machines cannot reach')
-      await field('Public URL').fill('https://scout.example')
-      await button('Save the public URL').click()
-      await see('--from https://scout.example/responder')
-      await page.getByText('Mailbox for bounces', { exact: true }).click()
-      const mailbox = field('Mailbox for bounces (optional)')
-      await mailbox.fill('scout+bounces@acme.example')
-      await mailbox.press('Enter')
-      await see('must not be a test address')
-      await mailbox.fill('ann@acme.example')
-      await mailbox.press('Enter')
-      await see('--envelope-from ann@acme.example')
-      await look('responder')
+        await expect
+          .poll(() => get('/probes'))
+          .toMatchObject({ data: [{ state: 'connected', return_address: account.address }] })
+        // The probe logs in too, and shares the token of the second test with the alert e-mail.
+        await expect.poll(() => provider.dovecot.log().match(/Login: .*XOAUTH2/g)).toHaveLength(2)
+        expect(endpoint.asked).toHaveLength(2)
+        const monitor = {
+          customer_id,
+          name: 'Mail',
+          kind: 'roundtrip',
+          target: { address: 'scout@acme.example' },
+        }
+        await open(`monitors/${(await served.ask('POST', '/v1/monitors', monitor)).body.id}/install`)
+        await see('which other machines cannot reach')
+        await field('Public URL').fill('https://scout.example')
+        await button('Save the public URL').click()
+        await see('--from https://scout.example/responder')
+        await page.getByText('Mailbox for bounces', { exact: true }).click()
+        const mailbox = field('Mailbox for bounces (optional)')
+        await mailbox.fill('scout+bounces@acme.example')
+        await mailbox.press('Enter')
+        await see('must not be a test address')
+        await mailbox.fill('ann@acme.example')
+        await mailbox.press('Enter')
+        await see('--envelope-from ann@acme.example')
+        await look('responder')
 
-      await expect.poll(() => get('/domains')).toMatchObject({ data: [{ lacking: ['dmarc'] }] })
-      await open(`domains/${(await get('/domains')).data[0].id}?tab=dns`)
-      await see('No message from this domain has been checked yet')
-      await look('domain')
-      expect(await mainText()).toMatch(/No working DMARC · \d not checked/)
-    },
-  )
+        await expect.poll(() => get('/domains')).toMatchObject({ data: [{ lacking: ['dmarc'] }] })
+        await open(`domains/${(await get('/domains')).data[0].id}?tab=dns`)
+        await see('No message from this domain has been checked yet')
+        await look('domain')
+        expect(await mainText()).toMatch(/No working DMARC · \d not checked/)
+      },
+    )
 })

@@ -320,7 +320,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     })
   })
 
-  test('asks for the application at Microsoft 365', async () => {
+  variant('asks for the application at Microsoft 365', async () => {
     const services = [
       server('mx', 'acme.mail.protection.outlook.com'),
       server('imap', 'outlook.office365.com'),
@@ -383,7 +383,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     expect(target).toEqual({ host: imap.host, port: 993, tls: 'implicit', ca: pem })
   })
 
-  test("tells a customer's user what only the operator can set up, and creates the rest", async () => {
+  variant("tells a customer's user what only the operator can set up, and creates the rest", async () => {
     const abilities = { return_mail: false, relay: null, relay_problem: null, port_25: 'unknown' }
     await api.admin`update probes set health = ${api.admin.json({ abilities })}`
     await open(acme.key, 'acme.example', { services: [exim], private_addresses: ['10.0.0.5'] })

@@ -72,7 +72,7 @@ variant('nor does a fault cover a server that has died before the acknowledgemen
   expect(await alerts(10)).toEqual(['acme MAYBE DOWN'])
 })
 
-test('the operator can acknowledge the outage that followed, and that postpones its alert', async () => {
+variant('the operator can acknowledge the outage that followed, and that postpones its alert', async () => {
   const { story, texts, alerts, endAllWith, acknowledge, shared, ...causes } = await begin()
   causes.begin('zone')
   await texts(9)

@@ -9,6 +9,7 @@ import { createServer } from 'node:tls'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 const mailscout = join(import.meta.dirname, '../../../bin/mailscout')
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-commands-'))
@@ -24,18 +25,20 @@ function run(script: string): Promise<{ hasFailed: boolean; output: string }> {
   })
 }
 
-test.each([
-  ['$mailscout backup', 'backup needs the name of one file'],
-  ['$mailscout restore missing', 'missing cannot be read: no such file or directory'],
-  ['DATA_DIR=file/data $mailscout serve', 'file/data: not a directory'],
-  [
-    'DATA_DIR=file/data MAILSCOUT_COORDINATORS=ws://127.0.0.1:1 $mailscout probe',
-    'file/data: not a directory',
-  ],
-  ['mkdir trial; touch trial/moved-to-service; DATA_DIR=trial $mailscout serve', 'now runs as the service'],
-  ['$mailscout setup one.example two.example', 'it takes one name'],
-  ['mkdir gone; cd gone; rmdir ../gone; $mailscout sign-in', 'the current folder no longer exists'],
-])('%s ends with a plain message', async (script, message) => {
+test.each(
+  firstInGate(2, [
+    ['$mailscout backup', 'backup needs the name of one file'],
+    ['$mailscout restore missing', 'missing cannot be read: no such file or directory'],
+    ['DATA_DIR=file/data $mailscout serve', 'file/data: not a directory'],
+    [
+      'DATA_DIR=file/data MAILSCOUT_COORDINATORS=ws://127.0.0.1:1 $mailscout probe',
+      'file/data: not a directory',
+    ],
+    ['mkdir trial; touch trial/moved-to-service; DATA_DIR=trial $mailscout serve', 'now runs as the service'],
+    ['$mailscout setup one.example two.example', 'it takes one name'],
+    ['mkdir gone; cd gone; rmdir ../gone; $mailscout sign-in', 'the current folder no longer exists'],
+  ]),
+)('%s ends with a plain message', async (script, message) => {
   const { hasFailed, output } = await run(script)
   expect(output).toContain(message)
   expect(output).not.toMatch(/\n +at |ENOENT/)

@@ -27,6 +27,7 @@ import { adoptRestores, listUndismissedRestores } from '../../../coordinator/sto
 import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { firstInGate } from '../../support/thorough.ts'
 import { variant } from '../../support/variant.ts'
 
 const directory = temporaryDirectory()
@@ -120,7 +121,7 @@ variant('an unused installation is replaced once it has stopped, and its old key
   await expect(restore(site('started', target), file)).rejects.toThrow('has customers or probes')
 })
 
-test.each([18, 35])(
+test.each(firstInGate(1, [18, 35]))(
   'a release with %i migrations is backed up without migrating, and opens intact after a restore',
   async (count) => {
     for (const name of readdirSync(migrationsFolder).sort().slice(0, count))

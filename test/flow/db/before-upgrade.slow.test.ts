@@ -133,7 +133,7 @@ test('a vanished folder is not made anew, and the fault outlasts a restart', asy
   expect(await start()).toEqual(faults)
 })
 
-test('after five minutes the migrations go ahead, and no file is left', async () => {
+variant('after five minutes the migrations go ahead, and no file is left', async () => {
   const { admin, start, release, applied, files } = await installation()
   release(2)
   const runtime = new FakeRuntime()

@@ -10,6 +10,7 @@ import { openReplica } from '../../../coordinator/store/db/replica.ts'
 import { openForTasks } from '../../../coordinator/store/db/task-database.ts'
 import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 const server = new TcpPostgres()
 let url: string
@@ -63,11 +64,13 @@ async function fillPools(serverLimit: number, settings: Record<string, string>) 
 }
 
 // Besides the busy ones: the listener, the write check, the daily backup, and the check of a standby.
-test.each([
-  [30, false, 27],
-  [35, false, 32],
-  [40, true, 36],
-])('a limit of %i is kept and used (with a standby: %s)', async (limit, hasReplica, busyConnections) => {
+test.each(
+  firstInGate(1, [
+    [30, false, 27],
+    [35, false, 32],
+    [40, true, 36],
+  ]),
+)('a limit of %i is kept and used (with a standby: %s)', async (limit, hasReplica, busyConnections) => {
   const settings = { MAILSCOUT_DATABASE_CONNECTIONS: String(limit), DATABASE_READ_URL: hasReplica ? url : '' }
   expect(await fillPools(limit, settings)).toMatchObject({ errors: [], busyConnections })
 })

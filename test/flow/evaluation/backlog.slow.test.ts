@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { resultsPerBatchMax } from '../../../common/limits.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 let own: TestDatabase
 beforeAll(async () => {
@@ -51,7 +52,7 @@ test('an outage more than 60 tests ago is an incident', async () => {
   expect(await afterBacklog(150, [[10, 41]])).toEqual([[10, 41]])
 })
 
-test.each([false, true])(
+test.each(firstInGate(1, [false, true]))(
   'each outage in a two-day backlog is an incident (evaluated batch by batch: %s)',
   async (evaluateEachBatch) => {
     const outages: [number, number][] = [

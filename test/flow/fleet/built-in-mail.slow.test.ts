@@ -14,7 +14,6 @@ import { makeCertificate } from '../../support/servers/certificate.ts'
 import { whyNoDovecot } from '../../support/servers/dovecot.ts'
 import { mailProvider } from '../../support/servers/mail-provider.ts'
 import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
-import { firstInGate } from '../../support/thorough.ts'
 import { variant } from '../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
@@ -130,23 +129,21 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     expect(endpoint.asked.map(({ refresh_token }) => refresh_token)).toEqual(['entered'])
   })
 
-  test.each(
-    firstInGate(1, [
-      [
-        'an upgrade from a release that gave it to the probe in variables',
-        () => {
-          using database = new DatabaseSync(join(probeDir, 'probe.sqlite'))
-          database.exec('DELETE FROM mail_setting; DELETE FROM order_manifest')
-        },
-        null,
-      ],
-      [
-        "the loss of the probe's folder",
-        () => rmSync(probeDir, { recursive: true }),
-        [expect.stringContaining('enrolls again')],
-      ],
-    ]),
-  )(
+  variant.each([
+    [
+      'an upgrade from a release that gave it to the probe in variables',
+      () => {
+        using database = new DatabaseSync(join(probeDir, 'probe.sqlite'))
+        database.exec('DELETE FROM mail_setting; DELETE FROM order_manifest')
+      },
+      null,
+    ],
+    [
+      "the loss of the probe's folder",
+      () => rmSync(probeDir, { recursive: true }),
+      [expect.stringContaining('enrolls again')],
+    ],
+  ])(
     'it works after %s, without another address, and warns only of a loss',
     async (_, meanwhile, warnings) => {
       const changes = await addressChanges()

@@ -121,7 +121,7 @@ test('a second probe on the folder of a running one is refused', async () => {
   )
 })
 
-test('a network that is allowed for monitors stays blocked for webhooks', async () => {
+variant('a network that is allowed for monitors stays blocked for webhooks', async () => {
   const change = { public_url: 'Scout.example/#/settings', monitored_networks: ['127.0.0.0/8'] }
   await served.ask('PATCH', '/v1/settings', change)
   expect((await served.ask('GET', '/session')).body).toMatchObject({

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { noteLinkRefusal } from '../../../coordinator/store/fleet/link-refusals.ts'
 import { beginSmall, type Installation } from '../../support/clocked/causes.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -51,7 +52,7 @@ test('an old probe is reported apart from a probe that is only offline', async (
   expect((await open()).map(({ kind }) => kind)).toEqual(['probe', 'probe'])
 })
 
-test('the fault of probes that were cut off says so once they turn out to be too old', async () => {
+variant('the fault of probes that were cut off says so once they turn out to be too old', async () => {
   const installation = await beginSmall(host)
   const { begin, texts, shared } = installation
   begin('link')

@@ -56,7 +56,7 @@ test('failures that end before an incident opens lower uptime, but are no outage
   expect(status.incidents).toEqual([])
 })
 
-test('a location that fails while others pass lowers no uptime', async () => {
+variant('a location that fails while others pass lowers no uptime', async () => {
   const { story, server, read } = await beginRecord(host, ['eu', 'us', 'ap'])
   server.allows = ['eu', 'us']
   await story.pass(12)

@@ -24,6 +24,7 @@ import { everyRow, freshDatabase, type TestDatabase } from '../../support/databa
 import { DatabaseRelay } from '../../support/database/relay.ts'
 import { healthy, recordingLogger } from '../../support/probe/probe-parts.ts'
 import { type ScriptServer, type Step, scriptServer } from '../../support/servers/smtp-script-server.ts'
+import { variant } from '../../support/variant.ts'
 
 const password = 'Tr0ub4dor "&" 3'
 const token = Buffer.from(`\0scout\0${password}`).toString('base64')
@@ -234,34 +235,37 @@ test('a probe gets only the passwords that its assignments name', async () => {
   store.close()
 })
 
-test('a wrong key does not stop the coordinator: its log and the test show the error, and setting both keys fixes it', async () => {
-  const { data } = await api('monitors')
-  const testNow = async () => {
-    const stream = await listen()
-    await api(`monitors/${data[0].id}/test`, {})
-    await stream.until(/event: result\n/)
-    stream.close()
-    return (await api(`monitors/${data[0].id}/results`)).data[0]
-  }
-  const newKey = 'new key '.repeat(5).replaceAll(' ', '-')
-  await probe.stop()
-  await startAgain({ MAILSCOUT_SECRET_KEY: newKey })
-  expect(await logged('SECRET_UNREADABLE')).toMatchObject({
-    level: 50,
-    msg: expect.stringMatching(/monitors cannot log in: .*: 1\. .*backup/),
-  })
-  const { items } = await api('readiness')
-  expect(items.find(({ id }: { id: string }) => id === 'passwords')).toMatchObject({ status: 'failing' })
-  await startOurProbe()
-  expect(await testNow()).toMatchObject({
-    outcome: 'not_run',
-    detail: { reason: expect.stringContaining('cannot decrypt the password') },
-  })
+variant(
+  'a wrong key does not stop the coordinator: its log and the test show the error, and setting both keys fixes it',
+  async () => {
+    const { data } = await api('monitors')
+    const testNow = async () => {
+      const stream = await listen()
+      await api(`monitors/${data[0].id}/test`, {})
+      await stream.until(/event: result\n/)
+      stream.close()
+      return (await api(`monitors/${data[0].id}/results`)).data[0]
+    }
+    const newKey = 'new key '.repeat(5).replaceAll(' ', '-')
+    await probe.stop()
+    await startAgain({ MAILSCOUT_SECRET_KEY: newKey })
+    expect(await logged('SECRET_UNREADABLE')).toMatchObject({
+      level: 50,
+      msg: expect.stringMatching(/monitors cannot log in: .*: 1\. .*backup/),
+    })
+    const { items } = await api('readiness')
+    expect(items.find(({ id }: { id: string }) => id === 'passwords')).toMatchObject({ status: 'failing' })
+    await startOurProbe()
+    expect(await testNow()).toMatchObject({
+      outcome: 'not_run',
+      detail: { reason: expect.stringContaining('cannot decrypt the password') },
+    })
 
-  const oldKey = readFileSync(join(folder, 'coordinator/keys/secrets.key'), 'utf8').trim()
-  await runRotation(coordinatorOptions({ MAILSCOUT_SECRET_KEY: `${newKey},${oldKey}` }))
-  expect(printed).toContain('Passwords re-encrypted: 1.')
-  await probe.stop()
-  await startOurProbe()
-  expect(await testNow()).toMatchObject({ outcome: 'auth' })
-})
+    const oldKey = readFileSync(join(folder, 'coordinator/keys/secrets.key'), 'utf8').trim()
+    await runRotation(coordinatorOptions({ MAILSCOUT_SECRET_KEY: `${newKey},${oldKey}` }))
+    expect(printed).toContain('Passwords re-encrypted: 1.')
+    await probe.stop()
+    await startOurProbe()
+    expect(await testNow()).toMatchObject({ outcome: 'auth' })
+  },
+)

@@ -22,6 +22,7 @@ import {
   withTokensAndJunk,
 } from '../../support/servers/dovecot.ts'
 import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
+import { variant } from '../../support/variant.ts'
 
 const certificate = makeCertificate('localhost')
 const user = 'scout@acme.example'
@@ -177,7 +178,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       )
     })
 
-    test('reports an expired client secret as such, not as an outage', async () => {
+    variant('reports an expired client secret as such, not as an outage', async () => {
       const error_description = `AADSTS7000222: The provided client secret keys for app 'x' are expired. ${client_secret}`
       provider.fault = [401, { error: 'invalid_client', error_description }]
       const monitor = await create(oauth())

@@ -101,7 +101,7 @@ variant(
   },
 )
 
-test('MAILSCOUT_BACKUP_KEEP=0 switches them off, unless another coordinator makes them', async () => {
+variant('MAILSCOUT_BACKUP_KEEP=0 switches them off, unless another coordinator makes them', async () => {
   const add = await newInstallation()
   const folder = join(newFolder(), 'backups')
   const off = await add(folder, { keep: 0 })

@@ -20,6 +20,7 @@ import { testSettings } from '../../support/coordinator/settings.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'
 import { addProbe } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { variant } from '../../support/variant.ts'
 
 const operatorPhone = '+61400000999'
 let api: TestApi
@@ -141,7 +142,7 @@ test('a probe that goes offline has an item, however many others are connected',
   )
 })
 
-test('ten thousand monitors, each with its own policy and phone, produce one line', async () => {
+variant('ten thousand monitors, each with its own policy and phone, produce one line', async () => {
   const { id: customer } = await api.customer('Large')
   await api.admin.begin(async (sql) => {
     await sql`insert into contacts (customer_id, id, name) select ${customer}, gen_random_uuid(), 'C' || n

@@ -94,7 +94,7 @@ if (isThorough)
     )
   })
 
-test.each(byLevel({ gate: ['keys'], all: ['keys/root.pem', 'keys'] }))(
+variant.each(['keys/root.pem', 'keys'])(
   'the command for a missing %s takes it from a backup',
   async (name) => {
     const dataDir = copy()

@@ -61,7 +61,7 @@ describe('several addresses', () => {
     expect(isAnswered(target)).toBe(true)
   })
 
-  test('an address that was never installed removes nothing', () => {
+  variant('an address that was never installed removes nothing', () => {
     installed()
     const before = everything()
     expect(script('--uninstall', '--address', 'typo@customer.example').stdout).toContain(
@@ -72,7 +72,7 @@ describe('several addresses', () => {
     expect(everything()).toEqual(before)
   })
 
-  test('the last one takes the responder along, because an empty list would mean any address', () => {
+  variant('the last one takes the responder along, because an empty list would mean any address', () => {
     installed()
     script('--uninstall', '--address', `${target},old@customer.example`)
     expect([command, join(server, configFile), join(server, forwardFile)].filter(existsSync)).toEqual([])
@@ -90,15 +90,17 @@ describe('several addresses', () => {
     },
   )
 
-  test.each<[string, string | Buffer]>([
-    ['Windows', Buffer.from('\ufeffa@one.example\r\nb@two.example\r\n', 'utf16le')],
-    ['a UTF-8 mark and no last line break', '\ufeffa@one.example\nb@two.example'],
-    ['an old Mac', 'a@one.example\rb@two.example\r'],
-    ['a spreadsheet', '"A@One.example";"b@two.example";\n'],
-    ['a name between two addresses', 'a@one.example\tBob <b@two.example>\n'],
-    ['an address book', 'Ann Lee <a@one.example>, mailto:b@two.example\n'],
-    ['comments, blanks and repeats', '# ours\n\n  a@one.example \n\tb@two.example.\na@one.example\n'],
-  ])('a file may come with %s', (_, content) => {
+  test.each<[string, string | Buffer]>(
+    firstInGate(1, [
+      ['Windows', Buffer.from('\ufeffa@one.example\r\nb@two.example\r\n', 'utf16le')],
+      ['a UTF-8 mark and no last line break', '\ufeffa@one.example\nb@two.example'],
+      ['an old Mac', 'a@one.example\rb@two.example\r'],
+      ['a spreadsheet', '"A@One.example";"b@two.example";\n'],
+      ['a name between two addresses', 'a@one.example\tBob <b@two.example>\n'],
+      ['an address book', 'Ann Lee <a@one.example>, mailto:b@two.example\n'],
+      ['comments, blanks and repeats', '# ours\n\n  a@one.example \n\tb@two.example.\na@one.example\n'],
+    ]),
+  )('a file may come with %s', (_, content) => {
     installed(...onOpenSmtpd, ...listFile(content))
     expect(config().addresses).toEqual(['old@customer.example', 'a@one.example', 'b@two.example', target])
   })
@@ -120,13 +122,15 @@ describe('nothing is changed', () => {
     )
   })
 
-  test.each([
-    ['a domain', 'a@one.example\ntwo.example\n', /not a mail address: two.example/],
-    ['another letter at its start', 'über@one.example\n', /not ASCII/s],
-    ['other letters', 'scout@zürich.example\n', /zürich.*xn-- form/s],
-  ])('if a file has %s', (_, content, text) => refused(listFile(content), text))
+  test.each(
+    firstInGate(1, [
+      ['a domain', 'a@one.example\ntwo.example\n', /not a mail address: two.example/],
+      ['another letter at its start', 'über@one.example\n', /not ASCII/s],
+      ['other letters', 'scout@zürich.example\n', /zürich.*xn-- form/s],
+    ]),
+  )('if a file has %s', (_, content, text) => refused(listFile(content), text))
 
-  test('if a released responder would cut the list', () => {
+  variant('if a released responder would cut the list', () => {
     const old = join(folder, 'old.sh')
     writeFileSync(old, '[ "$1" = --version ] && echo mailscout-responder sh || exit 75')
     const unchecked = ['--program', old, '--sha256', '']
@@ -134,7 +138,7 @@ describe('nothing is changed', () => {
     expect(installed(...unchecked)).toContain('too old to check its settings')
   })
 
-  test('if an option has nothing to apply to, or the settings are broken', () => {
+  variant('if an option has nothing to apply to, or the settings are broken', () => {
     installed()
     const before = everything()
     expect(script('--drop-tests').stderr).toContain('applies to addresses')
@@ -172,7 +176,7 @@ describe('a mailbox that keeps test messages', () => {
     expect(installed('--keep-copies')).not.toContain('also gets')
   })
 
-  test('is not cut off where test messages cannot be told from other mail', () => {
+  variant('is not cut off where test messages cannot be told from other mail', () => {
     addUser()
     expect(install(...onOpenSmtpd, '--drop-tests').stderr).toContain('cannot keep test messages out')
     expect(existsSync(join(server, forwardFile))).toBe(false)
@@ -209,7 +213,7 @@ test('an address that the server does not host is not reported as installed', ()
   expect(text).toMatch(/does not host elsewhere.example.*will not be answered yet/s)
 })
 
-test('root keys are added, or replaced with no other option', () => {
+variant('root keys are added, or replaced with no other option', () => {
   const [second, third] = [makeKeys().x, makeKeys().x]
   installed('--root-keys', second)
   expect(config().root_keys).toEqual([root.x, second])

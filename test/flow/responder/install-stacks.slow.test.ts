@@ -16,6 +16,7 @@ import {
   useFakeServer,
   write,
 } from '../../support/responder/fake-server.ts'
+import { firstInGate } from '../../support/thorough.ts'
 
 useFakeServer()
 
@@ -55,7 +56,7 @@ function onTerminal(...options: string[]) {
   return run('script', ['-qec', command.join(' '), '/dev/null'], '', { MAILSCOUT_PREFIX: server })
 }
 
-describe.each(Object.keys(layouts))('on %s', (name) => {
+describe.each(firstInGate(1, Object.keys(layouts)))('on %s', (name) => {
   const alternative = `Use a monitor of the type Forward instead. In ${name}, you set up its forward`
 
   test('a person is stopped before anything changes, and told what lasts', () => {

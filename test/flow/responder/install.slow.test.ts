@@ -229,7 +229,7 @@ describe('a mailbox that is in use', () => {
     expect(read(forwardFile)).toBe(after)
   })
 
-  test('and whose address is an alias keeps its existing recipients', () => {
+  variant('and whose address is an alias keeps its existing recipients', () => {
     write('etc/aliases', '# scout: nobody\npostmaster: root\nScout: bob,\n\tal\n')
     installed()
     expect(read('etc/aliases')).toBe('# scout: nobody\npostmaster: root\nScout: mailscout, bob,\n\tal\n')
@@ -282,7 +282,7 @@ describe('when Node is gone or broken', () => {
     expect(read('var/lib/mailscout-responder/responder.log').match(/"answered"/g)).toHaveLength(1)
   })
 
-  test('out of time: a genuine message is deferred, and others are not', () => {
+  variant('out of time: a genuine message is deferred, and others are not', () => {
     installed()
     spoilNode('kill -9 $$')
     expect(deliver(makeTestMail())).toEqual({
@@ -300,7 +300,7 @@ describe('when Node is gone or broken', () => {
     expect(deliver(letter).status).toBe(75)
   })
 
-  test('Exim gets status 75 and no output, even if everything is missing', () => {
+  variant('Exim gets status 75 and no output, even if everything is missing', () => {
     beServer('exim4')
     installed()
     rmSync(command)

@@ -21,6 +21,7 @@ import {
 } from '../../support/responder/mails.ts'
 import { mutatedMails } from '../../support/responder/mutated-mails.ts'
 import { ownSenders, refusedTokens } from '../../support/responder/responder-vectors.ts'
+import { variant } from '../../support/variant.ts'
 
 const script = join(import.meta.dirname, '../../../responder/responder.sh')
 const hasOpenSsl3 = /^OpenSSL [3-9]/.test(String(spawnSync('openssl', ['version']).stdout))
@@ -175,7 +176,7 @@ describe.skipIf(!hasOpenSsl3)('the shell responder', () => {
     expect(pipe(`Subject: a long letter\n\n${`${'Hello! '.repeat(10)}\n`.repeat(5000)}`)).toEqual(silent)
   })
 
-  test('answers mutated messages only if they still have their genuine token', () => {
+  variant('answers mutated messages only if they still have their genuine token', () => {
     for (const { mail, token } of mutatedMails(1, 60)) {
       const { answer, ...rest } = pipe(mail)
       expect(rest).toEqual(answer === '' ? { ...answered, envelope: '' } : answered)

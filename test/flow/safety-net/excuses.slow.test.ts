@@ -71,7 +71,7 @@ const chosen: Record<string, [(begun: Begun) => Promise<unknown>, (begun: Begun)
   ],
 }
 
-test.each(firstInGate(4, Object.entries(chosen)))(
+test.each(firstInGate(2, Object.entries(chosen)))(
   '%s is fine, and the time counts from its end',
   async (_, [start, end]) => {
     const begun = await begin(host)
@@ -117,7 +117,7 @@ test('greylisting gets its 18 minutes', async () => {
   expect(await pass(30)).toHaveLength(1)
 })
 
-test('one pass during a reported outage needs no further message', async () => {
+variant('one pass during a reported outage needs no further message', async () => {
   const { story, server, pass } = await begin(host)
   server.isUp = false
   await pass(15)
@@ -178,7 +178,7 @@ test.each<[string, number, (begun: Begun) => unknown]>(
   expect([told.includes('MAILSCOUT FAULT'), await begun.pass(30)]).toEqual([false, []])
 })
 
-test('a BLIND from before the last pass is no message', async () => {
+variant('a BLIND from before the last pass is no message', async () => {
   const { story, server, pass } = await begin(host, 6)
   await story.drainAndStopProbes()
   expect((await story.pass(20, 5)).join()).toContain('operator: BLIND')
@@ -189,7 +189,7 @@ test('a BLIND from before the last pass is no message', async () => {
   expect(await pass(35)).toEqual([expect.stringMatching(/IMAP \d and 1 other: .*BYE disk full/)])
 })
 
-test('a monitor that was pointed at a dead server is watched, whatever was sent before', async () => {
+variant('a monitor that was pointed at a dead server is watched, whatever was sent before', async () => {
   const { story, server, path, pass } = await begin(host)
   server.isUp = false
   expect((await story.pass(15, 5)).join()).toContain('Acme: DOWN')

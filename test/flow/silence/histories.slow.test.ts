@@ -11,7 +11,7 @@ import { History } from './history.ts'
 const firstSeed = Number(process.env.SILENCE_FIRST_SEED ?? 1)
 /** A monitor gets its policy back while it is failing since an edit. */
 const onceFailed = process.env.SILENCE_SEEDS === undefined ? [166] : []
-const length = Number(process.env.SILENCE_SEEDS ?? byLevel({ gate: 1, all: 8 }))
+const length = Number(process.env.SILENCE_SEEDS ?? byLevel({ gate: 0, all: 8 }))
 const seeds = Array.from({ length }, (_, index) => firstSeed + index)
 
 let host: Host

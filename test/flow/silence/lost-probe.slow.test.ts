@@ -5,6 +5,7 @@ import { noteClock } from '../../../coordinator/store/fleet/probe-link.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -104,7 +105,7 @@ test('the last probe alerts even if a proxy makes it reconnect every half minute
   expect(toCustomer(messages)).toEqual([expect.stringContaining('MAYBE DOWN M0')])
 })
 
-test('one server that rejects a probe is no fault of that probe', async () => {
+variant('one server that rejects a probe is no fault of that probe', async () => {
   const { story, us, server } = await begin(2)
   us.isOnline = true
   server.allows = ['eu']

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { beginFleet, toCustomers, withRelay } from '../../support/clocked/fleet.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import type { Ending } from '../../support/clocked/probes.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -34,7 +35,7 @@ test.each([[three], [['eu']]])('one server with all domains is full, seen from %
 
 const rejected = answer('blocked', '554 5.7.1 Service unavailable')
 
-test('its rejections by policy do not look like a blocklisted probe', async () => {
+variant('its rejections by policy do not look like a blocklisted probe', async () => {
   const { fail, alerts } = await begin(three, '192.0.2.25')
   fail(names, rejected)
   expect(toCustomers(await alerts(12)).filter((one) => !one.endsWith('WARNING'))).toEqual(allDown)
@@ -56,7 +57,7 @@ test('several servers share a filter, and independent locations get the same ans
   expect(await alerts(9)).toEqual(allDown)
 })
 
-test("a host that intercepts the only probe's port 25 causes no DOWN", async () => {
+variant("a host that intercepts the only probe's port 25 causes no DOWN", async () => {
   const { sides, alerts } = await begin(['eu'])
   for (const side of sides.values()) side.ending = () => answer('refused', '550 5.0.0 Use our smart host')
   expect(await alerts(14)).not.toContainEqual(expect.stringMatching(/^\w+ DOWN$/))

@@ -81,7 +81,7 @@ test('a spare that shares the cause gets no trial', async () => {
   expect([await placed(), await testsAt(spare)]).toEqual(['eu', before])
 })
 
-test('a relay that has lost its monitors is still tried, which shows its repair', async () => {
+variant('a relay that has lost its monitors is still tried, which shows its repair', async () => {
   const { story, eu, testsAt } = await begin(1)
   troubles['an expired password'](eu)
   await story.pass(15)

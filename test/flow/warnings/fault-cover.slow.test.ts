@@ -22,38 +22,41 @@ const over = 'operator MAILSCOUT FAULT OVER'
 const blind = 'operator BLIND'
 const uncovered = [blind, ...Array(4).fill('operator UNCONFIRMED')]
 
-test('programs get the events of each probe and monitor, and the API ties them to their cause', async () => {
-  const providers = await startChatProviders()
-  const { story, alerts, open, shared, ...causes } = await begin()
-  onTestFinished(async () => {
-    await story.ask('PATCH', 'settings', { operator_destinations: [] })
-    await providers.close()
-  })
-  await story.ask('PATCH', 'settings', { operator_destinations: [providers.methods.webhook] })
-  causes.begin('link')
-  expect(await alerts(8)).toEqual([fault])
-  const { id, text } = await shared()
-  expect(text).toMatch(
-    /^All 3 probes lost the coordinator at 00:06 UTC. This affects ap, eu and us. 10 monitors/,
-  )
-  expect((await open()).filter(({ part_of }) => part_of === id).map(({ kind }) => kind)).toEqual(
-    Array(3).fill('probe'),
-  )
-  expect(await story.admin`select from pages where state = 'pending'`).toHaveLength(0)
-  const { items } = await story.ask('GET', 'readiness')
-  expect(items.find((one: Json) => one.id === 'offline_probes').finding).toMatch(/^All 3 probes lost/)
-  causes.end()
-  expect(await alerts(7)).toEqual([over])
-  const events = Map.groupBy(providers.of('webhook'), ({ body }) => body.type)
-  expect(Object.fromEntries([...events].map(([type, all]) => [type, all.length]))).toEqual({
-    'installation.fault': 3,
-    'incident.unconfirmed': 4,
-    'installation.monitoring_outage': 1,
-    'installation.fault_over': 3,
-    'incident.resolved': 4,
-    'installation.monitoring_resumed': 1,
-  })
-})
+variant(
+  'programs get the events of each probe and monitor, and the API ties them to their cause',
+  async () => {
+    const providers = await startChatProviders()
+    const { story, alerts, open, shared, ...causes } = await begin()
+    onTestFinished(async () => {
+      await story.ask('PATCH', 'settings', { operator_destinations: [] })
+      await providers.close()
+    })
+    await story.ask('PATCH', 'settings', { operator_destinations: [providers.methods.webhook] })
+    causes.begin('link')
+    expect(await alerts(8)).toEqual([fault])
+    const { id, text } = await shared()
+    expect(text).toMatch(
+      /^All 3 probes lost the coordinator at 00:06 UTC. This affects ap, eu and us. 10 monitors/,
+    )
+    expect((await open()).filter(({ part_of }) => part_of === id).map(({ kind }) => kind)).toEqual(
+      Array(3).fill('probe'),
+    )
+    expect(await story.admin`select from pages where state = 'pending'`).toHaveLength(0)
+    const { items } = await story.ask('GET', 'readiness')
+    expect(items.find((one: Json) => one.id === 'offline_probes').finding).toMatch(/^All 3 probes lost/)
+    causes.end()
+    expect(await alerts(7)).toEqual([over])
+    const events = Map.groupBy(providers.of('webhook'), ({ body }) => body.type)
+    expect(Object.fromEntries([...events].map(([type, all]) => [type, all.length]))).toEqual({
+      'installation.fault': 3,
+      'incident.unconfirmed': 4,
+      'installation.monitoring_outage': 1,
+      'installation.fault_over': 3,
+      'incident.resolved': 4,
+      'installation.monitoring_resumed': 1,
+    })
+  },
+)
 
 test('a muted fault covers nothing, and sends no end', async () => {
   const { story, alerts, shared, ...causes } = await begin()

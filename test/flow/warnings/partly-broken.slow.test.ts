@@ -8,6 +8,7 @@ import { restartForwards } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import type { Json } from '../../support/coordinator/api.ts'
+import { variant } from '../../support/variant.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -92,17 +93,20 @@ test('a new monitor that never passes gets a warning after a day, and no SMS', a
   expect(await warnings()).toEqual([])
 })
 
-test('one location that keeps failing is named after an hour, and an outage does not clear that', async () => {
-  const { story, server, warnings } = await begin({ regions: ['eu', 'us'], policy: allChannels })
-  server.allows = ['eu']
-  expect(await story.pass(60, 15)).toEqual([])
-  expect(await story.pass(30, 15)).toEqual(sms('WARNING Mail 0 (mail.example): tests fail only from us'))
-  expect(await warnings()).toMatchObject([{ kind: 'location_failing', regions: ['us'] }])
-  server.isUp = false
-  expect(await story.pass(10, 5)).toEqual(sms('DOWN'))
-  Object.assign(server, { isUp: true, allows: undefined })
-  expect(await story.pass(10, 5)).toEqual(expect.arrayContaining(sms('UP', 'CLEARED')))
-})
+variant(
+  'one location that keeps failing is named after an hour, and an outage does not clear that',
+  async () => {
+    const { story, server, warnings } = await begin({ regions: ['eu', 'us'], policy: allChannels })
+    server.allows = ['eu']
+    expect(await story.pass(60, 15)).toEqual([])
+    expect(await story.pass(30, 15)).toEqual(sms('WARNING Mail 0 (mail.example): tests fail only from us'))
+    expect(await warnings()).toMatchObject([{ kind: 'location_failing', regions: ['us'] }])
+    server.isUp = false
+    expect(await story.pass(10, 5)).toEqual(sms('DOWN'))
+    Object.assign(server, { isUp: true, allows: undefined })
+    expect(await story.pass(10, 5)).toEqual(expect.arrayContaining(sms('UP', 'CLEARED')))
+  },
+)
 
 test('the end of an unconfirmed incident says so if one location keeps failing', async () => {
   const { story, server } = await begin({ regions: ['eu', 'us'] })
@@ -149,7 +153,7 @@ test('warnings that open together are one message, logged for each, with one end
   expect(await story.pass(5, 5)).toEqual(sms('CLEARED Mail 0 (dead.example) and 2 more'))
 })
 
-test('of warnings that open together, only one escalates', async () => {
+variant('of warnings that open together, only one escalates', async () => {
   const { story, move } = await begin({ count: 3, policy: { escalate_warnings: true, warnings: 'none' } })
   for (const index of [0, 1, 2]) await move('dead.example', index)
   const escalated = await story.pass(15, 15)
@@ -238,7 +242,7 @@ test.each([{}, { escalate_warnings: true }])(
   },
 )
 
-test.each<[string, string[], (begun: Awaited<ReturnType<typeof begin>>) => Promise<unknown>]>([
+variant.each<[string, string[], (begun: Awaited<ReturnType<typeof begin>>) => Promise<unknown>]>([
   [
     'a new number',
     ['Bob: WARNING'],

@@ -214,27 +214,30 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     }
   }
 
-  test('a sender that breaks is one notification, and only an established reporter can cause it', async () => {
-    await using api = await startReportsApi()
-    const { report, warnings, sent } = await watchedDomain(api, 'scout@eu.acme.example')
-    const broken = [server(50), invoicer(20, 'fail')]
-    for (const ago of [6, 5, 4]) report(ago, [server(50), invoicer(20), forger(900)])
-    report(3, broken, { signedBy: null })
-    for (const ago of [6, 5, 4, 3]) report(ago, broken, { from: 'x@stranger.example' }, true)
-    report(3, broken, { from: 'user@receiver.example' })
-    expect(await warnings()).toEqual([])
-    report(3, broken)
-    expect(await warnings()).toEqual([
-      expect.stringMatching(
-        /^Mail from invoicer.example used to pass.*20 of 20.*inv._domainkey.acme.example/,
-      ),
-    ])
-    expect((await api.summary('acme.example', '?trusted=true')).reports).toBe(2)
-    report(2, [server(50)])
-    expect(await warnings()).toHaveLength(1)
-    report(1, [invoicer(20)])
-    expect([await warnings(), await sent()]).toEqual([[], ['warning', 'warning_cleared']])
-  })
+  variant(
+    'a sender that breaks is one notification, and only an established reporter can cause it',
+    async () => {
+      await using api = await startReportsApi()
+      const { report, warnings, sent } = await watchedDomain(api, 'scout@eu.acme.example')
+      const broken = [server(50), invoicer(20, 'fail')]
+      for (const ago of [6, 5, 4]) report(ago, [server(50), invoicer(20), forger(900)])
+      report(3, broken, { signedBy: null })
+      for (const ago of [6, 5, 4, 3]) report(ago, broken, { from: 'x@stranger.example' }, true)
+      report(3, broken, { from: 'user@receiver.example' })
+      expect(await warnings()).toEqual([])
+      report(3, broken)
+      expect(await warnings()).toEqual([
+        expect.stringMatching(
+          /^Mail from invoicer.example used to pass.*20 of 20.*inv._domainkey.acme.example/,
+        ),
+      ])
+      expect((await api.summary('acme.example', '?trusted=true')).reports).toBe(2)
+      report(2, [server(50)])
+      expect(await warnings()).toHaveLength(1)
+      report(1, [invoicer(20)])
+      expect([await warnings(), await sent()]).toEqual([[], ['warning', 'warning_cleared']])
+    },
+  )
 
   variant('old failures open no warning, and lasting TLS failures do', async () => {
     await using api = await startReportsApi()

@@ -9,7 +9,6 @@ import { expect, test } from 'vitest'
 import { checkout } from '../../support/checkout.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { readOrNothing } from '../../support/processes.ts'
-import { byLevel } from '../../support/thorough.ts'
 
 // `paused` passes its arguments on to another command.
 const tools = globSync('test/{sim,installations/*,tools/*}/main.ts', { cwd: checkout }).filter(
@@ -19,16 +18,13 @@ const tools = globSync('test/{sim,installations/*,tools/*}/main.ts', { cwd: chec
 const run = (...args: string[]) =>
   spawnSync(process.execPath, args, { cwd: checkout, encoding: 'utf8', timeout: patienceMs })
 
-test.each(byLevel({ gate: ['test/tools/bench/main.ts', 'test/tools/run/main.ts'], all: tools }))(
-  '%s refuses an unknown option with its usage',
-  (tool) => {
-    expect(run(tool, '--tinny')).toMatchObject({
-      status: 2,
-      stdout: '',
-      stderr: expect.stringMatching(/^Unknown option '--tinny'.*\n\nUsage/),
-    })
-  },
-)
+test.each(tools)('%s refuses an unknown option with its usage', (tool) => {
+  expect(run(tool, '--tinny')).toMatchObject({
+    status: 2,
+    stdout: '',
+    stderr: expect.stringMatching(/^Unknown option '--tinny'.*\n\nUsage/),
+  })
+})
 
 test('the benchmark only prints its usage for --help, and for a row that it does not have', () => {
   const usage = expect.stringContaining('Usage: npm run bench')
