@@ -257,24 +257,27 @@ describe('availability', () => {
     expect([down_min_ms / minute, down_max_ms / minute, outages, brief_failures, leftOut]).toEqual(expected)
   })
 
-  test.each(firstInGate(1, ['down', 'unconfirmed', 'one long']))('thousands of failures add up: %s', (kind) => {
-    const starts = Array.from({ length: 20_000 }, (_, index) => index * 20)
-    const short = (at: number) =>
-      incident({
-        kind: kind === 'down' ? kind : 'unconfirmed',
-        good: at,
-        since: at + 1,
-        opened: at + 1,
-        pass: at + 4,
-        resolved: at + 4,
-      })
-    const incidents =
-      kind === 'one long' ? [incident({ kind: 'unconfirmed', good: 0, since: 1 })] : starts.map(short)
-    const runs = starts.map((at) => run(at, at + 1, at + 3, at + 4))
-    const untested = starts.map((at) => span(at + 10, at + 11))
-    const found = availability(span(0, 400_000), 0, incidents, [], [], [], untested, [], runs)
-    expect(found.down_max_ms).toBe(80_000 * minute)
-  })
+  test.each(firstInGate(1, ['down', 'unconfirmed', 'one long']))(
+    'thousands of failures add up: %s',
+    (kind) => {
+      const starts = Array.from({ length: 20_000 }, (_, index) => index * 20)
+      const short = (at: number) =>
+        incident({
+          kind: kind === 'down' ? kind : 'unconfirmed',
+          good: at,
+          since: at + 1,
+          opened: at + 1,
+          pass: at + 4,
+          resolved: at + 4,
+        })
+      const incidents =
+        kind === 'one long' ? [incident({ kind: 'unconfirmed', good: 0, since: 1 })] : starts.map(short)
+      const runs = starts.map((at) => run(at, at + 1, at + 3, at + 4))
+      const untested = starts.map((at) => span(at + 10, at + 11))
+      const found = availability(span(0, 400_000), 0, incidents, [], [], [], untested, [], runs)
+      expect(found.down_max_ms).toBe(80_000 * minute)
+    },
+  )
 
   test('has no value if nothing was observed', () => {
     const found = availability(period, null, [], [])
