@@ -13,7 +13,6 @@ import { nextOf } from '../../support/coordinator/queues.ts'
 import { codeIn } from '../../support/notifications/phones.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 import { byLevel } from '../../support/thorough.ts'
-import { variant } from '../../support/variant.ts'
 
 let world: Erasing
 beforeAll(async () => {
@@ -49,7 +48,7 @@ async function asTeamMember(name: string, phone: string, story: () => Promise<un
   return contact.id
 }
 
-variant('the team member Martin takes nothing from Martin Logistics and Martin Berger', async () => {
+test('the team member Martin takes nothing from Martin Logistics and Martin Berger', async () => {
   const id = await asTeamMember('Martin', '+61491572665', () =>
     world.addCustomer('logistics', 'Martin Logistics', 'Martin Berger', '+61491572983'),
   )

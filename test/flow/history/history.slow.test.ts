@@ -135,7 +135,7 @@ test('only a new installation drops results by default', async () => {
   expect(await defaultRetentionDays(fresh.admin)).toBe(90)
 })
 
-variant("a new week's partition takes over its results, also in a restore", async () => {
+test("a new week's partition takes over its results, also in a restore", async () => {
   const { admin, database } = fresh
   await addTest(admin, daysAgo(100), 1023)
   await addTest(admin, daysAgo(100) + 5 * hourMs, null)
