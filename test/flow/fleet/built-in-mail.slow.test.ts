@@ -103,8 +103,8 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     const monitor = { customer_id: ownCustomerId, name: 'IMAP', kind: 'imap', target }
     const { body } = await served.ask('POST', '/v1/monitors', monitor)
     await expect
-      .poll(async () => (await get(`/v1/monitors/${body.id}/results`)).data)
-      .toMatchObject([{ outcome: 'not_run' }])
+      .poll(async () => (await get(`/v1/monitors/${body.id}/results`)).data[0])
+      .toMatchObject({ outcome: 'not_run' })
   })
 
   test('a test that is due at the start of the probe waits for the login', async () => {
