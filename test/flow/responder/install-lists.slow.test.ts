@@ -176,7 +176,7 @@ describe('a mailbox that keeps test messages', () => {
     expect(installed('--keep-copies')).not.toContain('also gets')
   })
 
-  variant('is not cut off where test messages cannot be told from other mail', () => {
+  test('is not cut off where test messages cannot be told from other mail', () => {
     addUser()
     expect(install(...onOpenSmtpd, '--drop-tests').stderr).toContain('cannot keep test messages out')
     expect(existsSync(join(server, forwardFile))).toBe(false)
