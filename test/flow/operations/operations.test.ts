@@ -42,7 +42,7 @@ test('notifications are counted by channel and state, and the older metric count
     values (${monitor.customerId}, gen_random_uuid(), ${monitor.contactId}, 'email', 'alice@example.org')`
   await monitor.goDown()
   await sendDue(monitor)
-  expect((await registry.metrics()).match(/^mailscout_notifications\{.*/gm)?.toSorted()).toEqual([
+  expect((await registry.metrics()).match(/^mailscout_(notifications|pages)\{.*/gm)?.toSorted()).toEqual([
     'mailscout_notifications{channel="email",state="pending"} 1',
     'mailscout_notifications{channel="sms",state="accepted"} 1',
   ])
