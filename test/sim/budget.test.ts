@@ -4,24 +4,22 @@ import { dayMs, hourMs } from '../../common/durations.ts'
 import { withinBudget } from '../../coordinator/core/monitors/quotas/budget.ts'
 import { detectionBoundS } from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
-import { isThorough } from '../support/thorough.ts'
+import { firstInGate } from '../support/thorough.ts'
 import { Random } from './random.ts'
 import type { MailFault, Trouble } from './setting.ts'
 import { promptWorld } from './sweep.ts'
 import { firstSlotMs, World } from './world.ts'
 
-const inGate = [
+const budgets = [
   [3, 1, 'seed'],
   [13, 3, 'seed'],
   [50, 2, 'fast'],
-] as const
-const further = [
   [50, 1, 'seed'],
   [50, 3, 'seed'],
   [150, 3, 'hedged'],
 ] as const
 
-describe.each([...inGate, ...(isThorough ? further : [])])(
+describe.each(firstInGate(3, budgets))(
   'a budget of %i for %i locations in mode %s',
   (daily_budget, vantages, mode) => {
     const rules = withinBudget({

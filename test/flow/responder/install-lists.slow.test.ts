@@ -26,7 +26,7 @@ import {
   write,
 } from '../../support/responder/fake-server.ts'
 import { makeKeys, makeTestMail, makeToken, root, target } from '../../support/responder/mails.ts'
-import { byLevel, firstInGate } from '../../support/thorough.ts'
+import { firstInGate } from '../../support/thorough.ts'
 import { variant } from '../../support/variant.ts'
 
 useFakeServer()
@@ -78,17 +78,14 @@ describe('several addresses', () => {
     expect([command, join(server, configFile), join(server, forwardFile)].filter(existsSync)).toEqual([])
   })
 
-  variant.each(byLevel({ gate: forms.slice(0, 1), all: forms }))(
-    '20,000 come from a file and raise the reply limit, for %s',
-    (_, program) => {
-      installed(...onOpenSmtpd, '--program', program, ...listFile(many(20_000).join('\n')))
-      expect(['scout@customer-19999.example', 'scout@customer-20000.example'].map(isAnswered)).toEqual([
-        true,
-        false,
-      ])
-      expect(config().replies_per_hour).toBe(60 * 20_002)
-    },
-  )
+  variant.each(forms)('20,000 come from a file and raise the reply limit, for %s', (_, program) => {
+    installed(...onOpenSmtpd, '--program', program, ...listFile(many(20_000).join('\n')))
+    expect(['scout@customer-19999.example', 'scout@customer-20000.example'].map(isAnswered)).toEqual([
+      true,
+      false,
+    ])
+    expect(config().replies_per_hour).toBe(60 * 20_002)
+  })
 
   test.each<[string, string | Buffer]>(
     firstInGate(1, [
